@@ -24,6 +24,9 @@ files:
   - "!node_modules/@photostructure/sqlite/dist/*.{map,mjs,mts,cts}"
   - "!node_modules/@photostructure/sqlite/prebuilds/!(${platform}-${arch})/**"
   - "!node_modules/@photostructure/sqlite/prebuilds/**/*musl*"
+extraResources:
+  - from: packaging/evenkeel-watch.service
+    to: evenkeel-watch.service
 afterPack: packaging/after-pack.mjs
 electronFuses:
   runAsNode: false

@@ -54,8 +54,14 @@ export default defineConfig({
     build: {
       target: chrome,
       minify: "oxc",
+      // The 400 KB, gzip, that the first page may take.
+      chunkSizeWarningLimit: 1_300,
       outDir: "out/renderer",
-      rolldownOptions: { input: resolve("renderer/index.html") },
+      rolldownOptions: {
+        input: resolve("renderer/index.html"),
+        // Each file is a round through the shell, which is busy at the start: what the first page needs is one.
+        output: { codeSplitting: { groups: [{ name: "first-page", tags: ["$initial"] }] } },
+      },
     },
   },
 });

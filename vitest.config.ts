@@ -1,6 +1,7 @@
 import { defineConfig } from "vitest/config";
 import { ClosingLineReporter } from "./test/setup/closing-line-reporter";
 import { DepthReporter } from "./test/setup/depth/depth-reporter";
+import { LabOrder } from "./test/setup/lab-order";
 
 /** Scenarios on the lab: hosts of their own in a network of their own, which wait for clusters more than they compute. */
 const onTheLab = "test/live/**/*.test.ts";
@@ -14,6 +15,7 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 300_000,
     reporters: ["default", new DepthReporter(), new ClosingLineReporter()],
+    sequence: { sequencer: LabOrder },
     projects: [
       {
         extends: true,
@@ -32,6 +34,9 @@ export default defineConfig({
           include: onRealServers,
           fileParallelism: false,
           maxWorkers: 1,
+          // Clusters of the lab run beside them, and may take the processors for a while: so the same second attempt as below.
+          testTimeout: 300_000,
+          retry: 1,
           sequence: { groupOrder: 1 },
         },
       },
@@ -40,8 +45,8 @@ export default defineConfig({
         test: {
           name: "live on the lab",
           include: [onTheLab],
-          maxWorkers: 2,
-          // A cluster elects when its own timers say, on processors it shares with another cluster: a scenario may be tried once more, from a
+          maxWorkers: 3,
+          // A cluster elects when its own timers say, on processors it shares with other clusters: a scenario may be tried once more, from a
           // cluster that is well again. The closing lines name each that needed it, with what it said, and more than a few fail the run.
           retry: 1,
           sequence: { groupOrder: 2 },

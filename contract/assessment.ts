@@ -4,9 +4,10 @@ import { consistencySchema } from "./consistency";
 import { evidenceSchema } from "./figure";
 import { findingSchema, levelSchema, memberViewSchema, nodeViewSchema } from "./health";
 import { environmentSchema } from "./inventory";
+import { muteSchema } from "./mutes";
 import { recoveryOfferSchema } from "./recovery";
 import { ifGoneSchema, toleranceSchema } from "./tolerance";
-import { topologySchema } from "./topology";
+import { drawingSchema } from "./topology";
 
 /** All that is known of one cluster after one cycle. Views, reports and the command line are drawn from this alone. */
 export const assessmentSchema = z.object({
@@ -25,6 +26,8 @@ export const assessmentSchema = z.object({
   nodes: z.array(nodeViewSchema),
   members: z.array(memberViewSchema),
   findings: z.array(findingSchema),
+  /** What is found of hosts that somebody works on, and of their servers: it counts for no level and calls nobody. */
+  setAside: z.array(findingSchema).default([]),
   balances: z.array(balanceSchema),
   consistency: consistencySchema,
   tolerances: z.array(toleranceSchema),
@@ -33,8 +36,8 @@ export const assessmentSchema = z.object({
   /** The same of servers that share their host with others of the cluster, which end with it. */
   ifHostGone: z.array(ifGoneSchema),
   recoveries: z.array(recoveryOfferSchema),
-  /** Left out by an engine that does not draw itself: `topologyOf` makes it then. */
-  topology: topologySchema.optional(),
+  /** Left out by an engine whose tables tell all that is drawn. */
+  drawing: drawingSchema.optional(),
   evidence: z.array(evidenceSchema),
 });
 export type Assessment = z.infer<typeof assessmentSchema>;
@@ -54,6 +57,8 @@ export const clusterSummarySchema = z.object({
   worstFinding: findingSchema.nullable(),
   /** What follows from the worst finding, the first few. */
   consequences: z.array(findingSchema),
+  /** What else is found, the worst few. */
+  otherFindings: z.array(findingSchema),
   /** What can be done now against the worst finding; null where nothing can. */
   act: z.object({ action: z.string(), target: z.string() }).nullable(),
   /** How many more may fail before something is lost; null where it is not known. */
@@ -61,5 +66,7 @@ export const clusterSummarySchema = z.object({
   takenAt: z.number().nullable(),
   staleAfterMs: z.number(),
   openRunId: z.string().nullable(),
+  /** Null where it may call people; it ends by itself. */
+  mute: muteSchema.nullable(),
 });
 export type ClusterSummary = z.infer<typeof clusterSummarySchema>;

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { EventName, RequestName } from "./channel-names";
 import { assessmentSchema, clusterSummarySchema } from "./assessment";
+import { automaticKindSchema, automaticModeSchema, automaticSchema, upcomingSchema } from "./automatic";
 import { serviceCertificateSchema, servicePlaceSchema } from "./certificates";
 import { damageSchema } from "./damage";
 import { evidenceDetailSchema } from "./figure";
@@ -24,6 +25,7 @@ import {
   serviceAccessSchema,
 } from "./inventory";
 import { logCursorSchema, logsSchema } from "./logs";
+import { hostPlanSchema, maintenanceSchema } from "./maintenance";
 import { pastRequestSchema, pastSchema } from "./past";
 import { preferencesSchema } from "./preferences";
 import { planAnswerSchema, runRecordSchema } from "./recovery";
@@ -32,6 +34,16 @@ import { keptSecretsSchema, secretNameSchema } from "./secrets";
 import { catalogueSchema, languageSchema, sentenceSchema } from "./sentence";
 import { memberSettingsSchema, settingsChangeSchema } from "./settings";
 
+const maintenanceWish = z
+  .object({
+    node: z.string().min(1).max(255),
+    forMs: z
+      .number()
+      .min(60_000)
+      .max(30 * 86_400_000),
+    reason: z.string().min(1).max(2_000),
+  })
+  .strict();
 const clusterId = z.object({ clusterId: z.string().max(64) }).strict();
 const runId = z.object({ runId: z.string().max(64) }).strict();
 const nothing = z.void();
@@ -97,8 +109,14 @@ export const requests = {
     z.object({ clusterId: z.string().max(64), environment: environmentSchema.nullable() }).strict(),
     nothing,
   ),
+  /** Until when it calls nobody, and why; null: it may call again. */
+  "cluster:mute": request(
+    z.object({ clusterId: z.string().max(64), untilMs: z.number().nullable(), reason: z.string().max(2000) }).strict(),
+    nothing,
+  ),
+  /** Of the last reading; with `atMs` the answer with which a finding of that moment began. */
   "evidence:read": request(
-    z.object({ clusterId: z.string().max(64), evidenceId: z.string().max(400) }).strict(),
+    z.object({ clusterId: z.string().max(64), evidenceId: z.string().max(400), atMs: z.number().optional() }).strict(),
     evidenceDetailSchema.nullable(),
   ),
   "logs:read": request(
@@ -114,6 +132,12 @@ export const requests = {
   ),
   "history:read": request(historyRequestSchema, historySchema),
   "past:read": request(pastRequestSchema, pastSchema),
+  /** All that was known of a cluster at a moment; null where nobody looked. */
+  "cluster:then": request(
+    z.object({ clusterId: z.string().max(64), atMs: z.number() }).strict(),
+    z.object({ assessment: assessmentSchema.nullable(), problem: sentenceSchema.nullable() }),
+  ),
+  "fleet:then": request(z.object({ atMs: z.number() }).strict(), z.array(clusterSummarySchema)),
 
   "hosts:list": request(nothing, z.array(knownHostSchema)),
   /** The file is chosen in the desktop's own dialog, so that a view cannot have any file read; null when it was closed. */
@@ -173,9 +197,19 @@ export const requests = {
   "question:answer": request(z.object({ questionId: z.string().max(64), answer: answerSchema }).strict(), nothing),
 
   "recovery:plan": request(
-    z.object({ clusterId: z.string().max(64), action: z.string().max(120), target: z.string().max(255) }).strict(),
+    z
+      .object({
+        clusterId: z.string().max(64),
+        action: z.string().max(120),
+        target: z.string().max(255),
+        /** A command of the person's own, run as root on each host while its server is stopped. */
+        command: z.string().max(4_000).optional(),
+      })
+      .strict(),
     planAnswerSchema,
   ),
+  /** Of rolling work that ended early: the same for the members that have not had their turn. */
+  "recovery:plan-rest": request(runId, planAnswerSchema),
   "recovery:plan-undo": request(runId, planAnswerSchema),
   /** The plan is named by id and fingerprint only: the core runs what it planned, never what a view sends. */
   "recovery:approve": request(
@@ -201,11 +235,39 @@ export const requests = {
     nothing,
     z.object({ barred: sentenceSchema.nullable(), problem: sentenceSchema.nullable() }),
   ),
+  "maintenance:list": request(nothing, z.array(maintenanceSchema)),
+  /** Of a host that is in maintenance already the end and the reason are set anew. */
+  "maintenance:begin": request(maintenanceWish, z.array(maintenanceSchema)),
+  "maintenance:end": request(z.object({ node: z.string().max(255) }).strict(), z.array(maintenanceSchema)),
+  /** `away`: hands the leading roles of a host over. `back`: what can be done now to make its servers what they were. */
+  "maintenance:plan": request(
+    z.object({ node: z.string().max(255), way: z.enum(["away", "back"]) }).strict(),
+    hostPlanSchema,
+  ),
+  /** Answers when it has ended, with why it did not come to its end, or null. After `away` the maintenance begins, for `forMs`. */
+  "maintenance:approve": request(
+    maintenanceWish.extend({ hostPlanId: z.string().max(64), typed: z.string().max(400) }),
+    sentenceSchema.nullable(),
+  ),
+  /** What may start by itself, what is about to, and what did. */
+  "automatic:read": request(clusterId, automaticSchema),
+  /** What is about to start, by cluster. */
+  "automatic:upcoming": request(nothing, z.record(z.string(), upcomingSchema)),
+  /** `mode` null: only a person does it. */
+  "automatic:allow": request(
+    z
+      .object({ clusterId: z.string().max(64), kind: automaticKindSchema, mode: automaticModeSchema.nullable() })
+      .strict(),
+    automaticSchema,
+  ),
+  /** What is about to start does not, until what it answers is over and comes back. */
+  "automatic:stop": request(clusterId, automaticSchema),
 
   "report:export": request(
     z
       .object({
-        clusterId: z.string().max(64),
+        /** Null: every cluster, with its first page alone. */
+        clusterId: z.string().max(64).nullable(),
         format: reportFormatSchema,
         language: languageSchema,
         /** How far back it tells; `last`: from where the last one ended. Left out: a day. */
@@ -233,6 +295,9 @@ export const events = {
   /** The row of one cluster that was read; who shows more of it asks for that. */
   "cluster:changed": clusterSummarySchema,
   "run:changed": runRecordSchema,
+  /** What is about to start by itself on this cluster; null: nothing any more. */
+  "maintenance:changed": z.array(maintenanceSchema),
+  "automatic:changed": z.object({ clusterId: z.string(), upcoming: upcomingSchema.nullable() }),
   "question:raised": questionSchema,
   "question:settled": z.object({ questionId: z.string() }),
   /** What a person chose to keep was right and is not kept: why. */
@@ -243,7 +308,7 @@ export const events = {
   /** What a person is called for; the shell has the desktop show it. */
   "alarm:raised": z.object({
     clusterId: z.string(),
-    kind: z.enum(["critical", "over"]),
+    kind: z.enum(["critical", "over", "by-itself"]),
     title: z.string(),
     body: z.string(),
   }),
@@ -257,6 +322,7 @@ export const events = {
   }),
   /** The person clicked on a notification of this cluster. */
   "cluster:wanted": z.object({ clusterId: z.string() }),
+  "menu:chosen": z.object({ item: z.enum(["back", "forward", "fleet", "find", "settings", "keys"]) }),
   "core:state": z.object({ state: z.enum(["running", "stopped"]) }),
 } as const satisfies Record<EventName, z.ZodType>;
 

@@ -22,6 +22,21 @@ export function explainedBy(finding: Finding, findings: readonly Finding[]): rea
   return findings.filter((one) => one !== finding && reached.has(one));
 }
 
+/**
+ * What stands under a finding, in the order in which it was seen. One reading tells no order: there a server that is gone comes before what
+ * the others make of it.
+ */
+export function chainUnder(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
+  const place = ({ code, subject, explainedBy: above }: Finding): number => {
+    if (subject.kind !== "member") return 3;
+    if (!/(?:Stopped|Hung)$/.test(code)) return 2;
+    return above === finding.code ? 0 : 1;
+  };
+  return explainedBy(finding, findings).toSorted(
+    (one, other) => one.firstSeenAt - other.firstSeenAt || place(one) - place(other),
+  );
+}
+
 /** Of several hosts that are not reached, each has its own members: the way to them is named by the host, whatever cut the asking. */
 function standsRightUnder(one: Finding, { code, reason, subject }: Finding): boolean {
   if (one.explainedBy !== code) return false;

@@ -36,6 +36,9 @@ export const findingSchema = z.object({
 });
 export type Finding = z.infer<typeof findingSchema>;
 
+/** Of a finding so many answers are shown, and kept with the past. */
+export const mostEvidence = 6;
+
 /** Whether a node answers this desktop. Unreachable from here is not down. */
 export const reachabilitySchema = z.discriminatedUnion("state", [
   z.object({
@@ -55,6 +58,10 @@ export const namedFigureSchema = z.object({
   figure: figureSchema,
   /** Its unit, where the engine holds its course over time worth a chart. */
   charted: unitSchema.optional(),
+  /** Given where more of it is worse: a rise over what is usual is worth a word from this much on, in its own unit. */
+  notableRise: z.number().optional(),
+  /** Given where it is the used share of something, and nothing more goes in at 1. */
+  fillsUp: z.literal(true).optional(),
 });
 export type NamedFigure = z.infer<typeof namedFigureSchema>;
 

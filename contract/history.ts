@@ -2,11 +2,14 @@ import { z } from "zod";
 import type { Level } from "./health";
 import { sentenceSchema } from "./sentence";
 
-/** What a series is of: one figure of a member or node, the skew of one balance, or the level of the whole cluster. */
+/**
+ * What a series is of: one figure of a member or node, the skew of one balance, or of the whole cluster its level, and 1 while there is
+ * somebody whom nobody could replace.
+ */
 export type SeriesOf =
   | { readonly kind: "member" | "node"; readonly name: string; readonly figure: string }
   | { readonly kind: "skew"; readonly measure: string }
-  | { readonly kind: "level" };
+  | { readonly kind: "level" | "no-successor" };
 
 export function seriesId(of: SeriesOf): string {
   switch (of.kind) {
@@ -16,7 +19,8 @@ export function seriesId(of: SeriesOf): string {
     case "skew":
       return `skew/${of.measure}`;
     case "level":
-      return "level";
+    case "no-successor":
+      return of.kind;
   }
 }
 
@@ -33,6 +37,13 @@ export interface DayMean {
   readonly mean: number;
   /** The share of the day that was read, 0 to 1. */
   readonly coverage: number;
+}
+
+/** The lowest and the highest minute of one hour, by the mean of each without its highest reading, which may stand out by chance. */
+export interface HourRange {
+  readonly atMs: number;
+  readonly low: number;
+  readonly high: number;
 }
 
 export const historySchema = z.object({

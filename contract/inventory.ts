@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { allowedSchema } from "./automatic";
 import { findingCodeSchema } from "./health";
 import { visible } from "./visible";
 import { sentenceSchema } from "./sentence";
@@ -71,6 +72,8 @@ export const clusterSchema = z.object({
   addedAt: z.number(),
   /** Left out until a person says it. */
   environment: environmentSchema.optional(),
+  /** Which recoveries may start by themselves; left out: none. */
+  automatic: allowedSchema.optional(),
 });
 export type Cluster = z.infer<typeof clusterSchema>;
 

@@ -2,6 +2,13 @@ import { z } from "zod";
 import { levelSchema } from "./health";
 import { sentenceSchema } from "./sentence";
 
+export const explanationSchema = z.object({
+  code: z.string(),
+  level: levelSchema,
+  /** Who wrote it has noticed that the leader is gone. */
+  noticesLoss: z.literal(true).optional(),
+});
+
 /** One line of a member's log. */
 export const logLineSchema = z.object({
   member: z.string(),
@@ -10,7 +17,7 @@ export const logLineSchema = z.object({
   at: z.number().nullable(),
   text: z.string(),
   /** The pattern it matches, whose message says what it means and what to do; null for a line without one. */
-  explanation: z.object({ code: z.string(), level: levelSchema }).nullable(),
+  explanation: explanationSchema.nullable(),
 });
 export type LogLine = z.infer<typeof logLineSchema>;
 

@@ -1,13 +1,21 @@
 import { z } from "zod";
 import { findingSchema, levelSchema } from "./health";
+import { explanationSchema } from "./logs";
 import { sentenceSchema } from "./sentence";
 
-/** One thing that was so of a cluster: its level, a finding, or what a member was. */
+/** One thing that was so of a cluster: its level, a finding, what a member was, or what it wrote. */
 export const toldSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("level"), level: levelSchema }),
-  /** With the facts it began with, and without its evidence, which is kept for the last reading only. */
+  /** With the facts and the evidence it began with; the answers themselves are asked for with a moment at which it was so. */
   z.object({ kind: z.literal("finding"), finding: findingSchema }),
   z.object({ kind: z.literal("role"), member: z.string(), role: z.string() }),
+  /** An explained line of a member's log, kept when the logs were read: of each kind the first of a minute, of a lost leader of a second. */
+  explanationSchema.extend({
+    kind: z.literal("log"),
+    member: z.string(),
+    atMs: z.number(),
+    text: z.string(),
+  }),
 ]);
 export type Told = z.infer<typeof toldSchema>;
 

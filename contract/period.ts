@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { explainedBy, worstFirst } from "./findings";
+import { chainUnder, worstFirst } from "./findings";
 import { findingSchema, levelSchema, type Level } from "./health";
 import { episodeSchema, stretchSchema, type Episode, type Past, type Stretch } from "./past";
 import { runRecordSchema, type RunRecord } from "./recovery";
@@ -16,7 +16,16 @@ export const incidentSchema = stretchSchema.extend({
   cause: findingSchema.nullable(),
   /** What followed from it. */
   consequences: z.array(findingSchema),
-  takeovers: z.array(z.object({ fromMs: z.number(), member: z.string(), role: z.string() })),
+  takeovers: z.array(
+    z.object({
+      fromMs: z.number(),
+      member: z.string(),
+      role: z.string(),
+      before: z.object({ member: z.string(), gapMs: z.number() }).nullable(),
+      /** Nobody looked from then until `fromMs`: it happened at some time between. */
+      unwatchedFromMs: z.number().optional(),
+    }),
+  ),
   runs: z.array(runRecordSchema),
 });
 export type Incident = z.infer<typeof incidentSchema>;
@@ -26,6 +35,8 @@ export const periodSchema = stretchSchema.extend({
   watchedMs: z.number(),
   levelMs: z.record(levelSchema, z.number()),
   incidents: z.array(incidentSchema),
+  /** Who took over and what was done outside of every incident, as in planned work. */
+  between: incidentSchema.pick({ takeovers: true, runs: true }),
   /** What else was found and was certain, by its beginning. */
   others: z.array(stretchSchema.extend({ finding: findingSchema, end: endSchema, times: z.number() })),
   /** Times in which nobody looked, but for moments. */
@@ -54,15 +65,12 @@ export function incidentsOf(past: Pick<Past, "episodes">, runs: readonly RunReco
   return spells.map((spell) => {
     const findings = courses.filter((one) => overlaps(one, spell)).map(({ finding }) => finding);
     const cause = worstFirst(findings).find(({ level }) => level === "critical") ?? null;
-    const isWithin = (atMs: number): boolean => atMs >= spell.fromMs && atMs <= spell.untilMs + afterwardsMs;
     return {
       ...spell,
       cause,
-      consequences: cause === null ? [] : explainedBy(cause, findings).filter(({ level }) => level !== "unknown"),
-      takeovers: leads
-        .filter(({ fromMs }) => isWithin(fromMs))
-        .map(({ fromMs, member, role }) => ({ fromMs, member, role })),
-      runs: runs.filter(({ approvedAt }) => isWithin(approvedAt)),
+      consequences: cause === null ? [] : chainUnder(cause, findings).filter(({ level }) => level !== "unknown"),
+      takeovers: leads.filter(({ fromMs }) => belongsTo(spell, fromMs)).map(({ kind: _kind, ...one }) => one),
+      runs: runs.filter(({ approvedAt }) => belongsTo(spell, approvedAt)),
     };
   });
 }
@@ -75,12 +83,20 @@ export function periodOf(past: Past, runs: readonly RunRecord[]): Period {
   for (const one of past.episodes) if (one.told.kind === "level") levelMs[one.told.level] += within(one);
   const incidents = incidentsOf(past, runs);
   const causes = new Set(incidents.map(({ cause }) => cause));
+  const isBetween = (atMs: number): boolean =>
+    atMs >= past.fromMs && atMs <= past.untilMs && !incidents.some((one) => belongsTo(one, atMs));
   return {
     fromMs: past.fromMs,
     untilMs: past.untilMs,
     watchedMs: past.watched.reduce((sum, one) => sum + within(one), 0),
     levelMs,
     incidents,
+    between: {
+      takeovers: takeovers(past)
+        .filter(({ fromMs }) => isBetween(fromMs))
+        .map(({ kind: _kind, ...one }) => one),
+      runs: runs.filter(({ approvedAt }) => isBetween(approvedAt)),
+    },
     others: coursesOf(past).filter(
       ({ finding }) => finding.level !== "unknown" && finding.explainedBy === null && !causes.has(finding),
     ),
@@ -100,6 +116,10 @@ export function levelOfPeriod(period: Period): Level {
 /** Pure. */
 export function isMostlyUnwatched({ fromMs, untilMs, watchedMs }: Period): boolean {
   return watchedMs === 0 || watchedMs < (untilMs - fromMs) / 2;
+}
+
+function belongsTo(incident: Stretch, atMs: number): boolean {
+  return atMs >= incident.fromMs && atMs <= incident.untilMs + afterwardsMs;
 }
 
 function overlaps(one: Stretch, other: Stretch): boolean {

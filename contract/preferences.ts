@@ -7,6 +7,8 @@ export const preferencesSchema = z.object({
   /** While true no recovery may start, whoever asks. */
   readOnly: z.boolean(),
   cycleSeconds: z.number().int().min(2).max(600),
+  /** While true no recovery starts by itself, whatever was allowed of a cluster. Left out: false. */
+  automaticOff: z.boolean().optional(),
   /** Left out: off. */
   debugLog: z.boolean().optional(),
   /** Whether the desktop calls a person when a cluster turns critical. Left out: yes. */
@@ -17,8 +19,6 @@ export const preferencesSchema = z.object({
   quietHours: z
     .object({ fromMinute: z.number().int().min(0).max(1439), untilMinute: z.number().int().min(0).max(1439) })
     .optional(),
-  /** By cluster id, until when it calls nobody. */
-  muted: z.record(z.string().max(64), z.number()).optional(),
 });
 export type Preferences = z.infer<typeof preferencesSchema>;
 export const standardPreferences: Preferences = { language: "en", colours: "system", readOnly: false, cycleSeconds: 5 };

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { startsByItselfSchema } from "./automatic";
 import { findingCodeSchema } from "./health";
 import { sentenceSchema } from "./sentence";
 
@@ -23,6 +24,8 @@ export const recoveryOfferSchema = z.object({
   ),
   /** Reasons why it can act on nobody now. */
   objections: z.array(sentenceSchema),
+  /** Left out where only a person may start it. */
+  byItself: startsByItselfSchema.optional(),
 });
 export type RecoveryOffer = z.infer<typeof recoveryOfferSchema>;
 
@@ -79,6 +82,10 @@ export const planStepSchema = z.object({
   takesBack: z.boolean().default(false),
   /** It leaves no later than this after the step before it was sent, or not at all; null: whenever that one has taken effect. */
   withinMs: z.number().nullable().default(null),
+  /** In work that goes from member to member: whose turn it belongs to. */
+  turnOf: z.string().optional(),
+  /** It restarts its host, and is over when that is back. */
+  reboots: z.literal(true).optional(),
 });
 export type PlanStep = z.infer<typeof planStepSchema>;
 
@@ -89,6 +96,14 @@ export const confirmationSchema = z.discriminatedUnion("kind", [
 ]);
 export type Confirmation = z.infer<typeof confirmationSchema>;
 
+/** Of work that goes from member to member: what a later run needs to go on with it. */
+const rollingSchema = z.object({
+  /** Members that had their turn in the runs which this one goes on from. */
+  leftOut: z.array(z.string()),
+  /** The person's own; empty for none. */
+  command: z.string(),
+});
+
 export const planSchema = z.object({
   planId: z.string(),
   clusterId: z.string(),
@@ -97,6 +112,9 @@ export const planSchema = z.object({
   risk: riskSchema,
   /** The run it takes back; null for a plan of its own. */
   undoes: z.string().nullable(),
+  /** A person's own, run while each server is stopped; empty: there could be one; null: it has no place for one. */
+  command: z.string().nullable().default(null),
+  rolling: rollingSchema.optional(),
   steps: z.array(planStepSchema),
   /** What the plan rests on: it is refused once one of these is no longer so. */
   assumptions: z.array(sentenceSchema),
@@ -183,6 +201,8 @@ export const runRecordSchema = z.object({
   /** The desktop account that approved, and what was typed as reason. */
   operator: z.string(),
   reason: z.string(),
+  /** It began by itself, as somebody had allowed; left out: that account approved it. */
+  isAutomatic: z.literal(true).optional(),
   approvedAt: z.number(),
   endedAt: z.number().nullable(),
   /** On which hosts other desktops were kept out while it changed them; null where it had none, as in older runs. */
@@ -192,6 +212,7 @@ export const runRecordSchema = z.object({
   /** What was so before it, and what shall be so after it: enough to settle it by fresh readings at any later time. */
   origin: z.array(sentenceSchema),
   goal: z.array(sentenceSchema),
+  rolling: rollingSchema.optional(),
   steps: z.array(runStepSchema),
   acts: z.array(actSchema),
   /** What the fresh readings after the last step said. */

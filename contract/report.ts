@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { assessmentSchema } from "./assessment";
 import { clusterSchema } from "./inventory";
+import { muteSchema } from "./mutes";
 import { runRecordSchema } from "./recovery";
 import { evidenceDetailSchema } from "./figure";
 import { periodSchema } from "./period";
@@ -36,6 +37,8 @@ export const reportSchema = z.object({
       others: z.array(sentenceSchema),
     })
     .nullable(),
+  /** When it was to call nobody, the newest first. */
+  mutes: z.array(muteSchema),
   runs: z.array(runRecordSchema),
   /** The digest of the journal's last line: kept outside the desktop it shows a journal that was cut or rewritten. */
   journalHead: z.string(),

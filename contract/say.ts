@@ -1,5 +1,6 @@
 import { IntlMessageFormat } from "intl-messageformat";
-import { messageFormats } from "./format";
+import { unitSchema } from "./figure";
+import { formatUnit, messageFormats } from "./format";
 import type { Catalogue, Fact, Language, Sentence } from "./sentence";
 
 /** A code among the facts may be said by words that take facts themselves; a code among those is not looked for. */
@@ -37,7 +38,7 @@ function filled(
       if (fact === undefined || depth > deepest) return missing(name);
       if (choice !== undefined) return chosen(language, choice, fact);
       const words = typeof fact === "string" ? wordsOf(catalogue, fact === "" ? "assess/none" : fact) : undefined;
-      return words === undefined ? sayFact(language, fact, format) : fill(words, depth + 1);
+      return words === undefined ? sayFact(language, fact, format, facts) : fill(words, depth + 1);
     });
   const template = wordsOf(catalogue, code);
   return template === undefined ? `${code} ${JSON.stringify(facts)}` : fill(template, 0);
@@ -48,7 +49,10 @@ export function wordsOf(catalogue: Catalogue, code: string): string | undefined 
   return Object.hasOwn(catalogue, code) ? catalogue[code] : undefined;
 }
 
-function sayFact(language: Language, fact: Fact, format: string | undefined): string {
+/** The format `unit` is that of the fact of this name, for sentences that speak of any figure. */
+function sayFact(language: Language, fact: Fact, format: string | undefined, facts: Sentence["facts"]): string {
+  const unit = format === "unit" ? unitSchema.safeParse(facts["unit"]).data : undefined;
+  if (unit !== undefined) return formatUnit(fact, unit, language);
   const formatted = format === undefined ? undefined : messageFormats[format];
   return typeof fact === "number" && formatted !== undefined ? formatted(fact, language) : String(fact);
 }

@@ -1,7 +1,7 @@
 import { worstFirst } from "./findings";
 import type { Finding, Level } from "./health";
 import { bySeverity } from "./level";
-import type { Episode, Past, Stretch } from "./past";
+import type { Episode, Past, Stretch, Told } from "./past";
 import type { RunRecord } from "./recovery";
 import { isLeading } from "./topology-of";
 
@@ -19,13 +19,21 @@ export interface Takeover {
   readonly fromMs: number;
   readonly member: string;
   readonly role: string;
+  /** Who led before, and for how long nobody did; null where that cannot be told, as with several at once. */
+  readonly before: { readonly member: string; readonly gapMs: number } | null;
+  /** Where nobody watched it happen: since when. It was at some time between this and `fromMs`. */
+  readonly unwatchedFromMs?: number;
 }
+
+/** An explained line of a log. */
+export type Logged = Extract<Told, { kind: "log" }> & { readonly fromMs: number };
 
 /** Something that happened at a moment. */
 export type Happening =
   | ({ readonly kind: "finding" } & Course)
   /** This member took the leading role over. */
   | Takeover
+  | Logged
   | { readonly kind: "run"; readonly fromMs: number; readonly run: RunRecord };
 
 const joinMs = 60_000;
@@ -68,7 +76,28 @@ export function happeningsOf(past: Pick<Past, "episodes">, runs: readonly RunRec
     .filter(({ finding, fromMs, untilMs }) => finding.level !== "unknown" || untilMs - fromMs >= doubtMs)
     .map((course): Happening => ({ kind: "finding", ...course }));
   const done = runs.map((run): Happening => ({ kind: "run", fromMs: run.approvedAt, run }));
-  return [...found, ...takeovers(past), ...done].sort((one, other) => one.fromMs - other.fromMs);
+  return [...found, ...takeovers(past), ...done, ...troublesLogged(past)].sort(
+    (one, other) => one.fromMs - other.fromMs,
+  );
+}
+
+/** Pure. In the order in which they were written. */
+export function loggedIn({ episodes }: Pick<Past, "episodes">): readonly Logged[] {
+  return episodes
+    .flatMap(({ told }) => (told.kind === "log" ? [{ ...told, fromMs: told.atMs }] : []))
+    .sort((one, other) => one.fromMs - other.fromMs);
+}
+
+const repeatedMs = 10 * 60_000;
+
+/** What all members write, again and again, is told where it began. */
+function troublesLogged(past: Pick<Past, "episodes">): readonly Logged[] {
+  const lastAt = new Map<string, number>();
+  return loggedIn(past).filter(({ code, level, fromMs }) => {
+    const isNew = fromMs - (lastAt.get(code) ?? -Infinity) > repeatedMs;
+    lastAt.set(code, fromMs);
+    return isNew && level !== "ok";
+  });
 }
 
 /** Of findings that explain one another the first is told; thousands may have come and gone, of a few kinds. */
@@ -79,21 +108,73 @@ function toldOfThemselves(courses: readonly Course[]): ReadonlySet<string> {
   return new Set(worstFirst([...kinds.values()]).flatMap((one) => (one.explainedBy === null ? [] : [one.code])));
 }
 
+/** Who lost the lead longer before than this was followed by somebody else. */
+const longestGapMs = 60 * 60_000;
+/** Two members may be read one after the other. */
+const playMs = 15_000;
+
+/** Of the last times in which each member led, the one that ended shortly before a moment; none where several did. */
+function ledBefore(
+  leads: ReadonlyMap<string, Episode>,
+  atMs: number,
+  resumed: ReadonlySet<Episode>,
+): Takeover["before"] {
+  const ended = [...leads].filter(
+    ([, { end, untilMs }]) => end === "over" && untilMs <= atMs + playMs && untilMs > atMs - longestGapMs,
+  );
+  const [only, ...others] = ended.length > 1 ? ended.filter(([, one]) => !resumed.has(one)) : ended;
+  if (only === undefined || others.length > 0) return null;
+  return { member: only[0], gapMs: Math.max(0, atMs - only[1].untilMs) };
+}
+
+/** Roles that were only not read for a while, as that of another shard's master: the next that was seen is the same. */
+function resumedIn(episodes: readonly Episode[]): ReadonlySet<Episode> {
+  const last = new Map<string, { readonly episode: Episode; readonly role: string }>();
+  const resumed = new Set<Episode>();
+  for (const episode of episodes) {
+    if (episode.told.kind !== "role") continue;
+    const { member, role } = episode.told;
+    const before = last.get(member);
+    if (before?.role === role) resumed.add(before.episode);
+    last.set(member, { episode, role });
+  }
+  return resumed;
+}
+
 /** Pure. Who was seen in another role before, and leads from here on. */
 export function takeovers({ episodes }: Pick<Past, "episodes">): readonly Takeover[] {
-  const before = new Map<string, string>();
-  return episodes.flatMap(({ fromMs, told }): readonly Takeover[] => {
+  const roles = new Map<string, Episode & { readonly role: string }>();
+  /** Of those that nobody has followed yet. */
+  const leads = new Map<string, Episode>();
+  const resumed = resumedIn(episodes);
+  return episodes.flatMap((episode): readonly Takeover[] => {
+    const { fromMs, told } = episode;
     if (told.kind !== "role") return [];
     const { member, role } = told;
-    const earlier = before.get(member);
-    before.set(member, role);
-    const tookOver = earlier !== undefined && !isLeading(earlier) && isLeading(role);
-    return tookOver ? [{ kind: "leads", fromMs, member, role }] : [];
+    const earlier = roles.get(member);
+    roles.set(member, { ...episode, role });
+    if (!isLeading(role)) return [];
+    leads.delete(member);
+    const before = ledBefore(leads, fromMs, resumed);
+    leads.set(member, episode);
+    if (earlier === undefined || isLeading(earlier.role)) return [];
+    if (before !== null) leads.delete(before.member);
+    return [
+      {
+        kind: "leads",
+        fromMs,
+        member,
+        role,
+        before,
+        ...(earlier.end === "unwatched" && { unwatchedFromMs: earlier.untilMs }),
+      },
+    ];
   });
 }
 
 /** How much a happening weighs where there is no room for all. */
 export function levelOfHappening(happening: Happening): Level {
   if (happening.kind === "finding") return happening.finding.level;
+  if (happening.kind === "log") return happening.level;
   return happening.kind === "run" && happening.run.state !== "done" ? "unknown" : "ok";
 }

@@ -25,5 +25,9 @@ export const ifGoneSchema = z.object({
   /** `ok` where clients go on by themselves, `watch` where somebody has to act first, `critical` where nothing but its return helps. */
   level: levelSchema,
   outcome: sentenceSchema,
+  /** Of one that leads: how long it would take, what would be lost, and what stands in the way. */
+  notes: z.array(sentenceSchema).optional(),
+  /** The recovery that would then be needed. */
+  action: z.string().optional(),
 });
 export type IfGone = z.infer<typeof ifGoneSchema>;

@@ -1,11 +1,9 @@
 import type { Assessment } from "./assessment";
 import type { FactTable } from "./consistency";
 import type { Figure } from "./figure";
-import type { Topology, TopologyGroup } from "./topology";
+import type { Link, Topology } from "./topology";
 
-type Link = TopologyGroup["links"][number];
-
-const leading = /\/role\.(?:primary|(?:combined-)?leader|master|active)$/;
+const leading = /\/role\.(?:primary|(?:combined-|standby-)?leader|master|active)$/;
 const columnOf = {
   giver: /\.(?:upstream|master)$/,
   link: /\.(?:receiver|link)$/,
@@ -22,22 +20,34 @@ export function handsOver(action: string): boolean {
   return /\/(?:failover|switchover|forced-failover|takeover|move-leader)$/.test(action);
 }
 
-type Told = Pick<Assessment, "members" | "consistency" | "recoveries">;
+type Told = Pick<Assessment, "members" | "consistency" | "recoveries" | "drawing">;
 
 /**
- * Pure. The links that an engine's own tables tell: a table of members with the one that each copies from, or with how far each is behind
- * the one that leads. Members that nothing links stand alone.
+ * Pure. The parts that an engine draws, and of all other members the links that its tables tell: a table of members with the one that each copies
+ * from, or with how far each is behind the one that leads. Members that nothing links stand alone.
  */
 export function topologyOf(assessment: Told): Topology {
-  const names = new Set(assessment.members.map(({ member }) => member));
-  const links = linksOf(assessment).filter(({ from, to }) => names.has(from) && names.has(to));
+  const { parts = [], figures = [] } = assessment.drawing ?? {};
+  const shown = new Map(
+    assessment.members.map((one) => [one.member, one.figures.filter(({ name }) => figures.includes(name))]),
+  );
+  const placed = new Set(parts.flatMap(({ members }) => members));
+  const rest = new Set([...shown.keys()].filter((member) => !placed.has(member)));
+  const links = linksOf(assessment).filter(({ from, to }) => rest.has(from) && rest.has(to));
+  const joined = connected([...rest], links).map((members) => ({
+    title: null,
+    members,
+    links: links.filter(({ to }) => members.includes(to)),
+  }));
   const successors = successorsIn(assessment);
-  const groups = connected([...names], links);
   return {
-    groups: groups.map((members) => ({
-      title: null,
-      members: members.map((member) => ({ member, note: null, isSuccessor: successors.has(member) })),
-      links: links.filter(({ to }) => members.includes(to)),
+    groups: [...parts.filter(({ members }) => members.length > 0), ...joined].map((group) => ({
+      ...group,
+      members: group.members.map((member) => ({
+        member,
+        figures: shown.get(member) ?? [],
+        isSuccessor: successors.has(member),
+      })),
     })),
   };
 }

@@ -1,9 +1,10 @@
 import { Alert, Button, Loader, MantineProvider, Text, useMantineColorScheme } from "@mantine/core";
 import { lazy, memo, Suspense, useEffect, useRef, type ReactElement } from "react";
-import { useWords } from "./i18n/words";
+import { useWords, useWordsOfStore, WordsContext } from "./i18n/words";
 import { Keys } from "./finding/keys";
 import { ContainedView } from "./parts/contained-view";
 import { QuestionDialog } from "./parts/question-dialog";
+import { UpcomingActs } from "./parts/upcoming-acts";
 import { SideBar } from "./side-bar";
 import type { Place } from "./state/place";
 import { acknowledgeDamage, useStore } from "./state/store";
@@ -12,15 +13,18 @@ import { FleetView } from "./views/fleet/fleet-view";
 
 // What the first page does not need is loaded when it is opened.
 const ClusterView = lazy(() => import("./views/cluster-view").then((file) => ({ default: file.ClusterView })));
+const FleetThen = lazy(() => import("./views/then/fleet-then").then((file) => ({ default: file.FleetThen })));
 const HostView = lazy(() => import("./views/host-view").then((file) => ({ default: file.HostView })));
 const SettingsView = lazy(() => import("./views/settings-view").then((file) => ({ default: file.SettingsView })));
 
 export function App(): ReactElement {
   return (
     <MantineProvider theme={theme} cssVariablesResolver={cssVariables} defaultColorScheme="auto">
-      <ContainedView of="window">
-        <Frame />
-      </ContainedView>
+      <WordsContext.Provider value={useWordsOfStore()}>
+        <ContainedView of="window">
+          <Frame />
+        </ContainedView>
+      </WordsContext.Provider>
     </MantineProvider>
   );
 }
@@ -61,7 +65,7 @@ function Frame(): ReactElement {
 
 export function Waiting(): ReactElement {
   const { word } = useWords();
-  return <Loader size="sm" m="auto" aria-label={word("ui/loading")} />;
+  return <Loader role="status" size="sm" m="auto" aria-label={word("ui/loading")} />;
 }
 
 /** What a person must know wherever they are: the core is away, something was refused, a file was damaged. */
@@ -95,6 +99,7 @@ function Notices(): ReactElement {
           {word("ui/written", { path: written })}
         </Alert>
       )}
+      <UpcomingActs />
       {damage.map(({ damageId, sentence }) => (
         <Alert key={damageId} color="red" title={word("ui/damage")}>
           <Text size="sm">{said(sentence)}</Text>
@@ -111,7 +116,7 @@ function Notices(): ReactElement {
 const Shown = memo(function Shown({ place }: { readonly place: Place }): ReactElement {
   switch (place.kind) {
     case "fleet":
-      return <FleetView />;
+      return place.atMs === undefined ? <FleetView /> : <FleetThen atMs={place.atMs} />;
     case "settings":
       return <SettingsView />;
     case "host":

@@ -1,6 +1,7 @@
 import "./draw";
 import { beginLooking } from "./state/looked";
-import { begin } from "./state/store";
+import { begin, beginKeeping } from "./state/store";
 
 beginLooking();
+beginKeeping();
 void begin();

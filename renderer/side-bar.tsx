@@ -3,7 +3,7 @@ import { memo, useMemo, type ReactElement } from "react";
 import type { ClusterSummary } from "../contract/assessment";
 import { openFinder } from "./finding/keys";
 import { useWords } from "./i18n/words";
-import { LevelSign, useLevelNow } from "./parts/level-sign";
+import { LevelSign, useIsStale, useLevelNow } from "./parts/level-sign";
 import { useBriefAge } from "./parts/time";
 import { go, useStore } from "./state/store";
 import { byEnvironment, type EnvironmentGroup } from "./views/fleet/fleet-model";
@@ -94,7 +94,7 @@ function LinkTo({
   readonly isCurrent: boolean;
 }): ReactElement {
   const level = useLevelNow(cluster);
-  const since = cluster.worstFinding?.firstSeenAt;
+  const since = useIsStale(cluster) ? undefined : cluster.worstFinding?.firstSeenAt;
   return (
     <button
       type="button"

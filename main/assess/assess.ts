@@ -1,6 +1,7 @@
 import type { Assessment } from "../../contract/assessment";
 import type { Evidence } from "../../contract/figure";
 import { isSeenOnce } from "../../contract/findings";
+import { seriesId } from "../../contract/history";
 import type { Finding, FindingCode, Level, MemberView, NodeView, Subject } from "../../contract/health";
 import type { Cluster } from "../../contract/inventory";
 import { levelOf } from "../../contract/level";
@@ -16,7 +17,10 @@ import type {
 } from "../engine/engine";
 import type { Probes } from "../probe/probe";
 import { certificateRules } from "./certificates";
-import { fillingRules, type DiskHistory } from "./filling-disks";
+import { putAside, type InMaintenance } from "./maintenance";
+import { fillingRules, type PastDays } from "./filling-up";
+import { odditiesOf, oddRules, type Before } from "./odd-figures";
+import { readinessRules } from "./readiness";
 
 export interface AssessParts<
   F extends SettingFields,
@@ -31,8 +35,10 @@ export interface AssessParts<
   readonly members: readonly MemberReadings<F, P>[];
   readonly host: Engine<HF, HP, HS>;
   readonly hosts: readonly MemberReadings<HF, HP>[];
-  /** Left out: nothing is foretold. */
-  readonly diskHistory?: DiskHistory;
+  /** Left out: nobody works on any host. */
+  readonly inMaintenance?: InMaintenance;
+  /** Left out: nothing is foretold, and nothing called odd. */
+  readonly past?: Before & { readonly days: PastDays };
   /** By node, which client its login is made by. */
   readonly transports: ReadonlyMap<string, NodeView["transport"]>;
   readonly evidence: readonly Evidence[];
@@ -54,15 +60,31 @@ export function assess<F extends SettingFields, P extends Probes, S, HF extends 
   const snapshot = engine.snapshot(parts.members);
   const hosts = host.snapshot(parts.hosts);
   const hostEntries = host.members(hosts);
-  const findings = explain([...engine.health, ...host.health] as readonly HealthRule<unknown>[], [
+  const entries = engine.members(snapshot);
+  const nodeOf = new Map(entries.map(({ member, node }) => [member, node]));
+  const maintained = onlyOf(parts.cluster, parts.inMaintenance ?? new Map());
+  const figures = { members: entries, nodes: hostEntries, evidence: parts.evidence };
+  const { past } = parts;
+  const sure = [
     ...sight(engine.health, snapshot),
     ...sight(certificateRules, parts.members),
     ...sight(host.health, hosts),
-    ...sight(fillingRules, { hosts: hostEntries, history: parts.diskHistory ?? new Map() }),
+    ...(past === undefined ? [] : sight(fillingRules, { shown: figures, days: past.days })),
+  ];
+  const unwell = ailing(sure, nodeOf);
+  const odd = past === undefined ? [] : sight(oddRules, odditiesOf(figures, past, unwell));
+  const ifGone = [...engine.ifGone(snapshot, new Set())];
+  const days = past?.days.get(seriesId({ kind: "no-successor" })) ?? [];
+  const unready =
+    unwell.size > 0 ? [] : sight(readinessRules, { now: ifGone, before: parts.previous?.ifGone ?? [], days });
+  const found = explain([...engine.health, ...host.health, ...oddRules] as readonly HealthRule<unknown>[], [
+    ...sure,
+    ...odd,
+    ...unready,
   ])
     .map((finding) => ({ ...finding, firstSeenAt: earlier(parts.previous, finding)?.firstSeenAt ?? takenAt }))
     .map((finding) => (parts.looksTwice === true ? confirmed(parts.previous, finding) : finding));
-  const entries = engine.members(snapshot);
+  const { findings, setAside } = putAside(found, maintained, (member) => nodeOf.get(member));
   const level = levelOf(findings);
   return {
     clusterId: cluster.clusterId,
@@ -81,18 +103,36 @@ export function assess<F extends SettingFields, P extends Probes, S, HF extends 
       // A member of which nothing was read, not even what it is, may be anything; no rule need say so for that.
       level: levelOf([
         { level: levelAt(findings, [entry.member]) },
-        ...(entry.role.state === "missing" ? [{ level: "unknown" } as const] : []),
+        ...(entry.role.state === "missing" && !maintained.has(entry.node) ? [{ level: "unknown" } as const] : []),
       ]),
     })),
-    findings,
+    findings: [...findings],
+    setAside: [...setAside],
     balances: [...engine.balance(snapshot)],
     consistency: engine.consistency(snapshot),
     tolerances: [...engine.tolerance(snapshot)],
-    ifGone: [...engine.ifGone(snapshot, new Set())],
+    ifGone,
     ifHostGone: shared(entries).flatMap((own) => engine.ifGone(snapshot, own).filter(({ member }) => own.has(member))),
-    recoveries: offers(engine, snapshot).map((offer) => onlyOnConfirmed(offer, findings)),
+    recoveries: offers(engine, snapshot).map((offer) => onlyOnConfirmed(offer, found)),
+    ...(engine.drawing && { drawing: engine.drawing(snapshot) }),
     evidence: [...parts.evidence],
   };
+}
+
+function onlyOf({ members }: Cluster, all: InMaintenance): InMaintenance {
+  return new Map([...all].filter(([node]) => members.some((one) => one.node === node)));
+}
+
+/** Hosts of which something worse than odd is told, or the name of none where that is told of the whole cluster. */
+function ailing(findings: readonly Finding[], nodeOf: ReadonlyMap<string, string>): ReadonlySet<string> {
+  return new Set(
+    findings
+      .filter(({ level }) => level === "degraded" || level === "critical")
+      .map(({ subject }) => {
+        if (subject.kind === "cluster") return "";
+        return subject.kind === "node" ? subject.node : (nodeOf.get(subject.member) ?? "");
+      }),
+  );
 }
 
 /** Members that stand on one host with others, by host. */
@@ -148,7 +188,9 @@ function explain(rules: readonly HealthRule<unknown>[], findings: readonly Findi
 
 function earlier(previous: Assessment | null, finding: Finding): Finding | undefined {
   const key = subjectKey(finding.subject);
-  return previous?.findings.find(({ code, subject }) => code === finding.code && subjectKey(subject) === key);
+  return [...(previous?.findings ?? []), ...(previous?.setAside ?? [])].find(
+    ({ code, subject }) => code === finding.code && subjectKey(subject) === key,
+  );
 }
 
 function confirmed(previous: Assessment | null, finding: Finding): Finding {
@@ -202,6 +244,10 @@ function offers<F extends SettingFields, P extends Probes, S>(engine: Engine<F, 
     }));
     const objections = [...recovery.objections(snapshot)];
     if (targets.length === 0 && objections.length === 0) objections.push(sentence("recovery/nobody-to-act-on"));
-    return { action: recovery.action, risk: recovery.risk, answers: [...recovery.answers], targets, objections };
+    const { action, risk, answers, byItself } = recovery;
+    return {
+      ...{ action, risk, answers: [...answers], targets, objections },
+      ...(byItself !== undefined && { byItself: { ...byItself, answers: [...byItself.answers] } }),
+    };
   });
 }

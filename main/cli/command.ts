@@ -16,6 +16,7 @@ import { add, importHosts, logins } from "./host-commands";
 import { check, list, mayStop, report } from "./look-commands";
 import { answerQuestion } from "./questions";
 import { verifyAudit } from "./verify-audit";
+import { automatic, maintenance, watch } from "./watch-commands";
 
 const options = {
   name: { type: "string" },
@@ -37,6 +38,8 @@ const options = {
   "as-found": { type: "string", multiple: true },
   "accept-certificate": { type: "string", multiple: true },
   reason: { type: "string", default: "" },
+  for: { type: "string", default: "1h" },
+  end: { type: "boolean", default: false },
   "service-user": { type: "string", default: "" },
   "client-cert": { type: "string", default: "" },
   "client-key": { type: "string", default: "" },
@@ -86,8 +89,9 @@ export async function runCommand(argv: readonly string[], given: CommandParts): 
     },
     sshConfigPath: parsed.values["ssh-config"] ?? process.env.EVENKEEL_SSH_CONFIG ?? null,
     interactive: true,
-    watch: false,
-    mayRecover: false,
+    // The only command that changes a cluster, and that as far as a person allowed it beforehand.
+    watch: command === "watch",
+    mayRecover: command === "watch",
   });
   if (core === null) return 3;
   const accepted = parsed.values["accept-host-key"] ?? [];
@@ -106,6 +110,7 @@ export async function runCommand(argv: readonly string[], given: CommandParts): 
           keyFile: parsed.values["client-key"],
         });
       case "settings":
+      case "automatic":
       case "certificates":
       case "rename":
       case "remove":
@@ -114,10 +119,14 @@ export async function runCommand(argv: readonly string[], given: CommandParts): 
         return await logins(context, subject, host ?? null, parsed.values);
       case "check":
         return await check(context, subject);
+      case "watch":
+        return await watch(context, parts.untilEnded?.() ?? Promise.resolve());
       case "may-stop":
         return await mayStop(context, subject);
+      case "maintenance":
+        return await maintenance(context, subject, parsed.values);
       case "report":
-        savePath.current = parsed.values.out === undefined ? null : resolve(parsed.values.out);
+        savePath.current = resolve(parsed.values.out ?? `${subject ?? "evenkeel"}.${parsed.values.format}`);
         return await report(context, subject, parsed.values, savePath.current);
       case "import":
         return await importHosts(context, subject, parsed.values.as ?? null, parsed.values.accept);
@@ -167,7 +176,7 @@ function inOneLine(text: string): string {
 /** What is corrected of a kept cluster; none of it reaches its servers. */
 async function correct(
   context: Context,
-  command: "settings" | "certificates" | "rename" | "remove",
+  command: "settings" | "automatic" | "certificates" | "rename" | "remove",
   [name, ...words]: readonly string[],
   given: {
     readonly "as-found"?: readonly string[];
@@ -192,6 +201,8 @@ async function correct(
   switch (command) {
     case "settings":
       return settings(desk, words, given["as-found"] ?? []);
+    case "automatic":
+      return automatic(context, clusterId, words);
     case "certificates":
       return certificates(desk, name, fingerprints, given.reason);
     case "rename":

@@ -1,7 +1,7 @@
 /** Everything the command line can do; the app's own program tells by them that it is not to open a window. */
 export const commands: readonly string[] = [
-  ...["add", "login", "check", "may-stop", "report", "list", "import"],
-  ...["settings", "certificates", "rename", "remove", "verify-audit", "help"],
+  ...["add", "login", "check", "may-stop", "maintenance", "report", "list", "import"],
+  ...["settings", "automatic", "certificates", "rename", "remove", "watch", "verify-audit", "help"],
 ];
 
 const options = ["--help", "-h", "--version", "--language", "--data", "--ssh-config"];

@@ -12,6 +12,8 @@ export interface CommandParts {
   readonly err: (line: string) => void;
   /** Left out where nothing is there to draw it: in plain Node. */
   readonly printPdf?: ShellPort["printPdf"];
+  /** Settles when the process is asked to end. Left out: at once. */
+  readonly untilEnded?: () => Promise<void>;
 }
 
 /** Something in the way, already said in full; the command ends with 3. */

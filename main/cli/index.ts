@@ -18,6 +18,10 @@ runCommand(process.argv.slice(2), {
     process.env.EVENKEEL_USER_DATA ?? join(process.env.XDG_CONFIG_HOME ?? join(homedir(), ".config"), "Evenkeel"),
   out: (line) => void process.stdout.write(`${line}\n`),
   err: (line) => void process.stderr.write(`${line}\n`),
+  untilEnded: () =>
+    new Promise((resolve) => {
+      for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => resolve());
+    }),
   printPdf: shell === undefined ? null : (html) => shell.ask("print-pdf", html),
 }).then(
   (code) => process.exit(code),

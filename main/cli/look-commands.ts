@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import type { Assessment } from "../../contract/assessment";
 import type { Damage } from "../../contract/damage";
 import { saidOf, worstFirst } from "../../contract/findings";
 import type { Finding, Level } from "../../contract/health";
@@ -39,11 +38,11 @@ const verdictCodes: Readonly<Record<Verdict, number>> = { ok: 0, after: 1, watch
 export async function mayStop(context: Context, node: string | undefined): Promise<number> {
   const { parts, tell } = context;
   if (node === undefined) return notUnderstood(parts, tell);
-  const read: Assessment[] = [];
-  for (const { clusterId, name } of await ask(context, "fleet:read", undefined)) {
-    const nodes = await ask(context, "logins:read", { clusterId });
-    if (nodes.some((one) => one.node === node)) read.push(await assessed(context, name));
-  }
+  const fleet = await ask(context, "fleet:read", undefined);
+  // At once: the first reading must not be old when the last one is there.
+  const read = await Promise.all(
+    fleet.filter(({ nodes }) => nodes.includes(node)).map(({ clusterId }) => assessed(context, clusterId)),
+  );
   if (read.length === 0) {
     parts.out(`EVENKEEL UNKNOWN - ${tell(sentence("cli/host-unknown", { host: node }))}`);
     return 3;
@@ -57,6 +56,7 @@ export async function mayStop(context: Context, node: string | undefined): Promi
       parts.out(`${name}: ${tell(sentence("cli/may-stop.first", { act: `${action}.on`, target }))}`);
     for (const { member, level, outcome } of members) parts.out(`[${level}] ${name}: ${member}: ${tell(outcome)}`);
   }
+  parts.out(tell(sentence("assess/may-stop.by-name")));
   return code;
 }
 
@@ -67,6 +67,12 @@ function whatToDo(finding: Finding, tell: Context["tell"]): string {
   return tell(finding.reason ?? saidOf(finding, has, "remedy"));
 }
 
+/** `7d` or `2h`; not a number for anything else. */
+export function spanMs(text: string): number {
+  const [, count, unit] = /^([1-9]\d{0,3})([hd])$/.exec(text) ?? [];
+  return Number(count) * (unit === "h" ? 3_600_000 : 86_400_000);
+}
+
 /** Thirteen months are kept. */
 const mostPeriodMs = 400 * 86_400_000;
 
@@ -74,25 +80,29 @@ export async function report(
   context: Context,
   name: string | undefined,
   given: { readonly format: string; readonly since: string; readonly anonymous: boolean },
-  path: string | null,
+  path: string,
 ): Promise<number> {
   const { parts, tell, language } = context;
   const format = reportFormatSchema.safeParse(given.format);
-  const [, count, unit] = /^([1-9]\d{0,3})([hd])$/.exec(given.since) ?? [];
-  const periodMs: number | "last" =
-    given.since === "last" ? "last" : Number(count) * (unit === "h" ? 3_600_000 : 86_400_000);
+  const periodMs: number | "last" = given.since === "last" ? "last" : spanMs(given.since);
   const isPeriod = periodMs === "last" || periodMs <= mostPeriodMs;
-  if (name === undefined || path === null || !format.success || !isPeriod)
-    return notUnderstood(context.parts, context.tell);
+  if (!format.success || !isPeriod) return notUnderstood(context.parts, context.tell);
   if (!existsSync(dirname(path))) {
     parts.err(tell(sentence("cli/no-directory", { directory: dirname(path) })));
     return 3;
   }
-  const { clusterId } = await assessed(context, name);
+  const clusterId = name === undefined ? await allRead(context) : (await assessed(context, name)).clusterId;
   const asked = { clusterId, format: format.data, language, periodMs, isAnonymous: given.anonymous };
   const written = await ask(context, "report:export", asked);
   parts.out(tell(sentence("cli/written", { path: written?.path ?? "" })));
   return 0;
+}
+
+/** What cannot be read must not keep the others from being told of. */
+async function allRead(context: Context): Promise<null> {
+  const fleet = await ask(context, "fleet:read", undefined);
+  await Promise.all(fleet.map(({ clusterId }) => context.core.handle("cluster:refresh", { clusterId })));
+  return null;
 }
 
 export async function list(context: Context, seen: readonly Damage[]): Promise<number> {

@@ -15,17 +15,25 @@ const looksForOver = 2;
 
 /**
  * Gives what a person is to be called for: a cluster that turned critical, and that this is over. A doubt calls nobody and ends nothing. What
- * began while it was to be quiet is told once it need not be any more, if it is still so.
+ * began while it was to be quiet, or lasts when a mute ends, is told then if it is still so.
  */
-export function createAlarms(isQuiet: (clusterId: string) => boolean): (assessment: Assessment) => Alarm | null {
+export function createAlarms(
+  isQuiet: () => boolean,
+  isMuted: (clusterId: string) => boolean,
+): (assessment: Assessment) => Alarm | null {
   /** Of each cluster whose alarm was given, how many readings in a row showed it better. */
   const given = new Map<string, number>();
   return (assessment) => {
     const { clusterId, level, staleAfterMs, findings } = assessment;
     if (staleAfterMs <= 0 || level === "unknown" || findings.some(isSeenOnce)) return null;
+    // When a mute ends the person is called anew: they asked to be reminded.
+    if (isMuted(clusterId)) {
+      given.delete(clusterId);
+      return null;
+    }
     const looks = given.get(clusterId);
     if (level === "critical") {
-      if (looks === undefined && isQuiet(clusterId)) return null;
+      if (looks === undefined && isQuiet()) return null;
       given.set(clusterId, 0);
       return looks === undefined ? { kind: "critical", assessment } : null;
     }
@@ -33,18 +41,13 @@ export function createAlarms(isQuiet: (clusterId: string) => boolean): (assessme
     given.set(clusterId, looks + 1);
     if (looks + 1 < looksForOver) return null;
     given.delete(clusterId);
-    return isQuiet(clusterId) ? null : { kind: "over", assessment };
+    return isQuiet() ? null : { kind: "over", assessment };
   };
 }
 
 /** Pure. `minuteOfDay` is by the desktop's own clock; quiet hours may span midnight. */
-export function isQuietNow(
-  { notifies, quietHours, muted }: Preferences,
-  clusterId: string,
-  nowMs: number,
-  minuteOfDay: number,
-): boolean {
-  if (notifies === false || (muted?.[clusterId] ?? 0) > nowMs) return true;
+export function isQuietNow({ notifies, quietHours }: Preferences, minuteOfDay: number): boolean {
+  if (notifies === false) return true;
   if (quietHours === undefined) return false;
   const { fromMinute, untilMinute } = quietHours;
   return fromMinute <= untilMinute

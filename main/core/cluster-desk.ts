@@ -11,6 +11,7 @@ import type { Wire } from "../probe/wire/wire";
 import type { Access } from "../ssh/access";
 import type { Document } from "../store/durable-file";
 import { RequestError, type Handlers } from "./answer";
+import type { ByItself } from "./by-itself";
 import type { CertificateDesk, SecuredService } from "./certificates";
 import { settingsOf, withSettings } from "./member-settings";
 
@@ -19,6 +20,7 @@ export interface ClusterDeskParts {
   /** Puts on record what is about to be changed; throws where that cannot be written. */
   readonly note: (cluster: string, subject: string, changes: ClusterChange["changes"]) => void;
   readonly certificates: CertificateDesk;
+  readonly byItself: ByItself;
   readonly access: Access;
   readonly wire: Wire;
   readonly engineOf: (cluster: Cluster) => AnyEngine;
@@ -30,7 +32,16 @@ export interface ClusterDeskParts {
   readonly changed: (cluster: Cluster) => void;
 }
 
-type Requests = "settings:read" | "settings:change" | "cluster:rename" | "certificates:read" | "certificates:accept";
+type Requests =
+  | "settings:read"
+  | "settings:change"
+  | "cluster:rename"
+  | "certificates:read"
+  | "certificates:accept"
+  | "automatic:read"
+  | "automatic:upcoming"
+  | "automatic:allow"
+  | "automatic:stop";
 
 const presentMs = 10_000;
 
@@ -81,6 +92,24 @@ export function createClusterDesk(parts: ClusterDeskParts): Pick<Handlers, Reque
         return clusters.map((one) => (one.clusterId === clusterId ? { ...one, name } : one));
       });
       parts.changed(parts.clusterOf(clusterId));
+    },
+    "automatic:read": ({ clusterId }) => Promise.resolve(parts.byItself.read(parts.clusterOf(clusterId))),
+    "automatic:upcoming": () => Promise.resolve({ ...parts.byItself.upcoming() }),
+    "automatic:allow": async ({ clusterId, kind, mode }) => {
+      const before = parts.clusterOf(clusterId);
+      if ((before.automatic?.[kind] ?? null) !== mode)
+        await parts.inventory.update((clusters) => {
+          const { name, automatic = {} } = parts.clusterOf(clusterId);
+          parts.note(name, name, [{ name: `automatic ${kind}`, before: automatic[kind] ?? null, after: mode }]);
+          const { [kind]: _before, ...others } = automatic;
+          const allowed = mode === null ? others : { ...others, [kind]: mode };
+          return clusters.map((one) => (one.clusterId === clusterId ? { ...one, automatic: allowed } : one));
+        });
+      return parts.byItself.read(parts.clusterOf(clusterId));
+    },
+    "automatic:stop": ({ clusterId }) => {
+      parts.byItself.stop(clusterId);
+      return Promise.resolve(parts.byItself.read(parts.clusterOf(clusterId)));
     },
     "certificates:read": ({ clusterId }) =>
       parts.certificates.read(securedServices(parts.clusterOf(clusterId)), reasonOf),

@@ -4,39 +4,50 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { z } from "zod";
 import type { ClusterSummary } from "../../contract/assessment";
+import { automaticRecordSchema } from "../../contract/automatic";
 import { certificateRecordSchema, knownCertificateSchema, type KnownCertificate } from "../../contract/certificates";
 import type { EventName, EventPayload } from "../../contract/channels";
+import { saidOf } from "../../contract/findings";
 import { hostKeyRecordSchema } from "../../contract/host-keys";
 import { importedHostSchema, type ImportedHost } from "../../contract/hosts";
 import { clusterSchema, type Cluster, type Login } from "../../contract/inventory";
+import { muteSchema, type Mute } from "../../contract/mutes";
+import { maintenanceSchema, type Maintenance } from "../../contract/maintenance";
 import { preferencesSchema, standardPreferences } from "../../contract/preferences";
 import { reportedSchema, type Reported } from "../../contract/report";
+import { say, wordsOf } from "../../contract/say";
 import { sentence } from "../../contract/sentence";
 import { clusterChangeSchema } from "../../contract/settings";
 import { systemClock } from "../clock";
+import { maintainedAt } from "../assess/maintenance";
 import { openCoreJournal } from "../recovery/open-journal";
 import type { Core, CoreListener, CoreParts } from "./port";
 import type { AnyEngine } from "../engine/engine";
 import { engines, hostEngine } from "../engine/registry";
+import { askHowEnded, parseHowEnded } from "../engine/shared/how-ended";
 import { unknownEngine } from "../engine/unknown-engine";
-import { answer, RequestError } from "./answer";
+import { answer, RequestError, spokenBy } from "./answer";
 import { attentionOf } from "./attention";
 import { alarmWords, createAlarms, isQuietNow } from "./alarms";
+import { createByItself } from "./by-itself";
 import { catalogues } from "./catalogue";
 import { createCertificateDesk } from "./certificates";
 import { clusterAt } from "./cluster-desk";
+import { followLinks } from "./follow-links";
 import { createHandlers } from "./handlers";
 import { createHostKeyDesk } from "./host-keys";
+import { muteAt } from "./mutes";
 import { withImported } from "./imports";
 import { answerFromKept } from "./kept-secrets";
 import { createPasswords } from "./passwords";
 import { createQuestions } from "./questions";
-import { keepDiskHistory } from "../monitor/disk-history";
+import { windowFirst } from "./window-first";
+import { keepPastFigures } from "../monitor/past-figures";
 import { createMonitor } from "../monitor/monitor";
 import { createLeases } from "../recovery/lease";
 import { createPerformer } from "../recovery/perform";
 import { createLeaseAsks } from "../recovery/perform-lease";
-import { createTakeReadings } from "../probe/run-probes";
+import { createTakeReadings, reasonOf } from "../probe/run-probes";
 import { createWire } from "../probe/wire/wire";
 import { createRunner } from "../recovery/runner";
 import { beatMs, createTrust } from "../recovery/trust";
@@ -54,6 +65,7 @@ import { openAuditLog } from "../store/audit-log";
 import { createDamageLog } from "../store/damage-log";
 import { createDebugLog } from "../store/debug-log";
 import { createHistory } from "../store/history";
+import { createKnownThen } from "../store/known-then";
 import { createPast } from "../store/past";
 import { openDocument } from "../store/durable-file";
 import { createSecretVault } from "../store/secrets";
@@ -61,10 +73,17 @@ import { createSecretVault } from "../store/secrets";
 /** A question waits this long for the person at the desktop. */
 const questionWaitMs = 60_000;
 const lookEveryMs = 500;
-/** About three thousand series; what is beyond is said to be full. */
+/** About three thousand whole series; more of them reach less far back. */
 const historyMaxBytes = 512 * 2 ** 20;
 /** About a million findings that came and went. */
 const pastMaxBytes = 256 * 2 ** 20;
+
+const howEndedLimits = {
+  deadlineMs: 10_000,
+  maxBytes: 4_096,
+};
+/** Eight days of some fifty clusters, and their changes; of more it is less. */
+const knownThenMaxBytes = 512 * 2 ** 20;
 
 const debugLogMaxBytes = 5 * 2 ** 20;
 
@@ -92,6 +111,11 @@ export function createCore(parts: CoreParts): Core {
   });
   const history = createHistory({ path: at("history.sqlite"), nowMs: () => clock.nowMs(), maxBytes: historyMaxBytes });
   const past = createPast({ path: at("past.sqlite"), nowMs: () => clock.nowMs(), maxBytes: pastMaxBytes });
+  const knownThen = createKnownThen({
+    path: at("known.sqlite"),
+    nowMs: () => clock.nowMs(),
+    maxBytes: knownThenMaxBytes,
+  });
   const questions = createQuestions({
     newId: randomUUID,
     raised: (question) => announce("question:raised", question),
@@ -112,6 +136,8 @@ export function createCore(parts: CoreParts): Core {
   const config = (): ReturnType<typeof readSshConfig> => readSshConfig(parts.sshConfigPath, desktop);
   const hosts = openDocument<ImportedHost[]>(at("hosts.json"), z.array(importedHostSchema), [], care);
   const reported = openDocument<Reported[]>(at("reported.json"), z.array(reportedSchema), [], care);
+  const mutes = openDocument<Mute[]>(at("mutes.json"), z.array(muteSchema), [], care);
+  const maintenance = openDocument<Maintenance[]>(at("maintenance.json"), z.array(maintenanceSchema), [], care);
   const resolve = async (login: Login): Promise<ResolvedLogin> =>
     resolveLogin(await config(), withImported(hosts.read(), login));
   const secrets = createSessionSecrets();
@@ -151,14 +177,17 @@ export function createCore(parts: CoreParts): Core {
     clock,
     tilted: () => {
       runner.dropPlans();
+      byItself.distrust();
       monitor.distrust(proven);
     },
   });
   const beat = setInterval(() => trust.beat(), beatMs);
-  const alarmOn = createAlarms((clusterId) => {
+  const isMuted = (clusterId: string): boolean => muteAt(mutes.read(), clusterId, clock.nowMs()) !== null;
+  const isQuiet = (): boolean => {
     const now = new Date(clock.nowMs());
-    return isQuietNow(preferences.read(), clusterId, now.getTime(), now.getHours() * 60 + now.getMinutes());
-  });
+    return isQuietNow(preferences.read(), now.getHours() * 60 + now.getMinutes());
+  };
+  const alarmOn = createAlarms(isQuiet, isMuted);
   let toldAttention = "";
   const tellAttention = (fleet: readonly ClusterSummary[]): void => {
     const { language } = preferences.read();
@@ -174,24 +203,33 @@ export function createCore(parts: CoreParts): Core {
     for (const row of [payload as ClusterSummary | readonly ClusterSummary[]].flat()) rows.set(row.clusterId, row);
     tellAttention([...rows.values()]);
   });
+  const start = windowFirst(parts.interactive ? inventory.read().flatMap(({ nodes }) => nodes).length : 0);
   const monitor = createMonitor({
     clock,
     access,
     take: createTakeReadings({ clock, wire }),
     engineOf,
     host: hostEngine,
-    diskHistory: keepDiskHistory(clock, history.days),
+    inMaintenance: () => maintainedAt(maintenance.read(), clock.nowMs()),
+    pastFigures: keepPastFigures(clock, history),
     pauseMs: () => preferences.read().cycleSeconds * 1000,
+    usedMs: () => {
+      const { user, system } = process.cpuUsage();
+      return (user + system) / 1_000;
+    },
     watch: parts.watch,
+    beginsAfter: start.painted,
     announce: (assessment, begunAt) => {
       if (begunAt !== null) trust.roundRead(assessment.clusterId, begunAt);
       // A one-shot command reads beside the app that keeps the history.
       if (parts.watch) history.note(assessment);
       if (parts.watch && begunAt !== null) {
-        past.note(assessment);
+        const changedAtMs = past.note(assessment, (id) => monitor.evidence(assessment.clusterId, id));
+        knownThen.note(assessment, changedAtMs);
         const alarm = alarmOn(assessment);
         const { language } = preferences.read();
         if (alarm !== null) announce("alarm:raised", alarmWords(alarm, catalogues[language], language));
+        if (parts.mayRecover) void byItself.seen(assessment);
       }
       debugLog.note("cycle", {
         cluster: assessment.name,
@@ -215,6 +253,12 @@ export function createCore(parts: CoreParts): Core {
     trust,
     pause,
     clusterOf,
+    serversOn: (node) =>
+      inventory
+        .read()
+        .flatMap(({ name, members }) =>
+          members.filter((one) => one.node === node).map(({ member }) => `${member} (${name})`),
+        ),
     reachedAs: async (cluster, node) => {
       const login = cluster.nodes.find((one) => one.node === node)?.login;
       if (login === undefined) throw new RequestError("not-found", sentence("request/node-unknown", { node }));
@@ -238,13 +282,52 @@ export function createCore(parts: CoreParts): Core {
       const { runId, action, target, state, steps } = run;
       debugLog.note("run", { runId, action, target, state, steps: steps.map((one) => one.state) });
       announce("run:changed", run);
+      byItself.told(run);
     },
     lookEveryMs,
     barred: recovery.barred,
     isAlone: recovery.isAlone,
   });
+  if (parts.watch) access.onChange(followLinks({ fleet: () => rows.values(), monitor, runner }));
+  const byItself = createByItself({
+    clock,
+    runner,
+    log: openAuditLog(at("by-itself.log"), automaticRecordSchema),
+    clusterOf,
+    fleet: () => [...rows.values()],
+    isOff: () => preferences.read().readOnly || preferences.read().automaticOff === true,
+    howEnded: async ({ members }, name) => {
+      const member = members.find((one) => one.member === name);
+      if (member === undefined) return "untold";
+      const command = askHowEnded(String(member.settings["control"] ?? ""));
+      if (command === null) return "untold";
+      return parseHowEnded((await access.node(member.node).run(command, howEndedLimits)).stdout);
+    },
+    isMaintained: ({ nodes }) => {
+      const maintained = maintainedAt(maintenance.read(), clock.nowMs());
+      return nodes.some(({ node }) => maintained.has(node));
+    },
+    spoken: (error) => spokenBy(error) ?? reasonOf(error, desktop.user),
+    reasonOf: ({ finding }) => {
+      const { language } = preferences.read();
+      const catalogue = catalogues[language];
+      return say(
+        catalogue,
+        language,
+        saidOf(finding, (code) => wordsOf(catalogue, code) !== undefined),
+      );
+    },
+    upcoming: (clusterId, upcoming) => announce("automatic:changed", { clusterId, upcoming }),
+    call: ({ clusterId, name }, what, isUrgent) => {
+      const { language, notifies } = preferences.read();
+      const body = say(catalogues[language], language, what);
+      const isCalled = isUrgent ? notifies !== false : !isQuiet() && !isMuted(clusterId);
+      if (isCalled) announce("alarm:raised", { clusterId, kind: "by-itself", title: name, body });
+    },
+  });
   const handlers = createHandlers({
     core: parts,
+    byItself,
     clock,
     inventory,
     preferences,
@@ -252,6 +335,7 @@ export function createCore(parts: CoreParts): Core {
     debugLog,
     history,
     past,
+    knownThen,
     questions,
     access,
     secrets,
@@ -271,7 +355,9 @@ export function createCore(parts: CoreParts): Core {
     operator: desktop.user,
     engineOf,
     hosts,
+    maintenance,
     reported,
+    mutes,
     config,
     sshConfigPath: parts.sshConfigPath ?? join(desktop.homeDirectory, ".ssh", "config"),
     wire,
@@ -292,6 +378,7 @@ export function createCore(parts: CoreParts): Core {
     handle: async (name, argument) => {
       const askedAt = clock.nowMs();
       const reply = await answer(handlers.requests, name, argument);
+      if (name === "fleet:read") start.told();
       // Never the argument: it may be a password.
       debugLog.note("request", {
         name,
@@ -311,6 +398,8 @@ export function createCore(parts: CoreParts): Core {
       // What is on the way to the disk does not wait for hosts that may not answer any more.
       await history.close();
       await past.close();
+      await knownThen.close();
+      await runner.givenBack();
       wire.close();
       await access.close();
       secrets.wipe();

@@ -2,7 +2,8 @@ import { userInfo } from "node:os";
 import type { Assessment } from "../../contract/assessment";
 import type { Gives, Takes } from "../../contract/channels";
 import type { Cluster } from "../../contract/inventory";
-import type { Report, Reported } from "../../contract/report";
+import type { Mute } from "../../contract/mutes";
+import type { Report, Reported, ReportFormat } from "../../contract/report";
 import { sentence } from "../../contract/sentence";
 import type { Clock } from "../clock";
 import type { Monitor } from "../monitor/monitor";
@@ -13,6 +14,7 @@ import { reportAsHtml } from "../report/as-html";
 import { reportAsCsv } from "../report/as-csv";
 import { reportAsJson } from "../report/as-json";
 import { reportAsMarkdown } from "../report/as-markdown";
+import { fleetAsHtml, fleetAsJson, fleetAsMarkdown } from "../report/fleet";
 import { withNamesReplaced } from "../report/replace-names";
 import { writeWhole, type Document } from "../store/durable-file";
 import type { PastStore } from "../store/past";
@@ -26,53 +28,93 @@ interface ReportExportParts {
   readonly core: CoreParts;
   readonly clock: Clock;
   readonly reported: Document<Reported[]>;
+  readonly mutes: Document<Mute[]>;
   readonly monitor: Monitor;
   readonly past: PastStore;
   readonly runner: Runner;
 }
 
-/** Writes the report of a cluster to where the person chooses; null when they closed the dialog. */
+/** Writes the report of a cluster, or of all that were read, to where the person chooses; null when they closed the dialog. */
 export async function exportReport(
   parts: ReportExportParts,
-  cluster: Cluster,
-  { format, language, periodMs = dayMs, isAnonymous = false }: Takes<"report:export">,
+  clusters: readonly Cluster[],
+  { clusterId, format, language, periodMs = dayMs, isAnonymous = false }: Takes<"report:export">,
 ): Promise<Gives<"report:export">> {
-  readOf(parts, cluster);
+  const [one] = clusters;
+  const isWhole = clusterId === null;
+  if (!isWhole && one !== undefined) readOf(parts, one);
   if (format === "pdf") printerOf(parts.core);
-  const path = await parts.core.shell.chooseSavePath(`${isAnonymous ? "report" : cluster.name}.${format}`);
+  const name = isAnonymous || isWhole || one === undefined ? "report" : one.name;
+  const path = await parts.core.shell.chooseSavePath(`${name}.${format}`);
   if (path === null) return null;
   // Only now: a person takes their time over the name, and findings and evidence must be of one reading.
-  const assessment = readOf(parts, cluster);
+  const read = clusters.filter((cluster) => !isWhole || parts.monitor.latest(cluster.clusterId) !== null);
+  if (read.length === 0) throw new RequestError("unavailable", sentence("request/no-cluster-read"));
   const untilMs = parts.clock.nowMs();
-  const last = lastReport(parts.reported.read(), cluster.clusterId, untilMs);
+  const made = await Promise.all(read.map((cluster) => reportOf(parts, cluster, { language, periodMs, untilMs })));
+  const whole = made.map(({ report }) => report);
+  const reports = isAnonymous ? withNamesReplaced(whole) : whole;
+  writeWhole(path, await written(parts.core, format, reports, isWhole));
+  await parts.reported.update((kept) => made.reduce((all, { reported }) => withReport(all, reported), kept));
+  return { path };
+}
+
+async function reportOf(
+  parts: ReportExportParts,
+  cluster: Cluster,
+  {
+    language,
+    periodMs,
+    untilMs,
+  }: Pick<Report, "language"> & { readonly periodMs: number | "last"; readonly untilMs: number },
+): Promise<{ readonly report: Report; readonly reported: Reported }> {
+  const { clusterId } = cluster;
+  const assessment = readOf(parts, cluster);
+  const last = lastReport(parts.reported.read(), clusterId, untilMs);
   const fromMs = toldFrom(cluster, last, periodMs, untilMs);
   const reported = reportedOf(assessment, untilMs);
-  const whole: Report = buildReport({
+  const report = buildReport({
     cluster,
     assessment,
-    past: await parts.past.read(cluster.clusterId, fromMs, untilMs),
+    past: await parts.past.read(clusterId, fromMs, untilMs),
     changes: last === null ? null : changesSince(last, reported),
-    runs: parts.runner.runs(cluster.clusterId),
+    mutes: parts.mutes.read().filter((one) => one.clusterId === clusterId && one.untilMs > fromMs),
+    runs: parts.runner.runs(clusterId),
     journalHead: parts.runner.journalHead(),
     journalProblem: parts.runner.journalProblem(),
-    evidence: assessment.evidence.flatMap(({ id }) => parts.monitor.evidence(cluster.clusterId, id) ?? []),
+    evidence: assessment.evidence.flatMap(({ id }) => parts.monitor.evidence(clusterId, id) ?? []),
     generatedAt: parts.clock.nowMs(),
     operator: userInfo().username,
     appVersion: parts.core.version,
     language,
   });
-  const report = isAnonymous ? withNamesReplaced(whole) : whole;
-  const catalogue = catalogues[language];
-  const made: Readonly<Record<typeof format, () => string | Promise<Uint8Array>>> = {
-    html: () => reportAsHtml(report, catalogue),
-    md: () => reportAsMarkdown(report, catalogue),
-    csv: () => reportAsCsv(report, catalogue),
-    json: () => reportAsJson(report),
-    pdf: () => printerOf(parts.core)(reportAsHtml(report, catalogue, true)),
-  };
-  writeWhole(path, await made[format]());
-  await parts.reported.update((kept) => withReport(kept, reported));
-  return { path };
+  return { report, reported };
+}
+
+/** Of the whole fleet the first pages; of one cluster its facts and evidence too. */
+function written(
+  core: CoreParts,
+  format: ReportFormat,
+  reports: readonly Report[],
+  isWhole: boolean,
+): string | Promise<Uint8Array> {
+  const [report] = reports;
+  if (report === undefined) throw new Error("a report is of something");
+  const catalogue = catalogues[report.language];
+  const html = (isOnPaper: boolean): string =>
+    isWhole ? fleetAsHtml(reports, catalogue) : reportAsHtml(report, catalogue, isOnPaper);
+  switch (format) {
+    case "html":
+      return html(false);
+    case "pdf":
+      return printerOf(core)(html(true));
+    case "md":
+      return isWhole ? fleetAsMarkdown(reports, catalogue) : reportAsMarkdown(report, catalogue);
+    case "csv":
+      return reportAsCsv(reports, catalogue);
+    case "json":
+      return isWhole ? fleetAsJson(reports) : reportAsJson(report);
+  }
 }
 
 /** Pure. Nothing can be told of the time before the cluster was added. */

@@ -1,14 +1,18 @@
 import { randomUUID } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
 import type { Assessment, ClusterSummary } from "../../contract/assessment";
 import type { KnownCertificate } from "../../contract/certificates";
 import type { EventName, EventPayload, Gives, Takes } from "../../contract/channels";
 import type { ImportedHost } from "../../contract/hosts";
 import type { Cluster, EngineDescription, KnownHost, Login } from "../../contract/inventory";
+import type { Maintenance } from "../../contract/maintenance";
 import type { ClusterChange } from "../../contract/settings";
+import type { Mute } from "../../contract/mutes";
 import type { Preferences } from "../../contract/preferences";
 import { redactAll } from "../../contract/redact";
 import type { Reported } from "../../contract/report";
 import { sentence, type Code, type Sentence } from "../../contract/sentence";
+import type { ByItself } from "./by-itself";
 import { catalogues } from "./catalogue";
 import type { Clock } from "../clock";
 import type { CoreParts } from "./port";
@@ -31,6 +35,7 @@ import type { AuditLog } from "../store/audit-log";
 import type { DamageLog } from "../store/damage-log";
 import type { DebugLog } from "../store/debug-log";
 import type { HistoryStore } from "../store/history";
+import type { KnownThen } from "../store/known-then";
 import type { PastStore } from "../store/past";
 import { writeWhole, type Document } from "../store/durable-file";
 import type { SecretVault } from "../store/secrets";
@@ -38,9 +43,12 @@ import { RequestError, type Handlers } from "./answer";
 import type { HostKeyDesk } from "./host-keys";
 import type { CertificateDesk } from "./certificates";
 import { createClusterDesk } from "./cluster-desk";
+import { fleetAt, knownAt } from "./known-at";
 import { diagnostics } from "./diagnostics";
 import { exportReport } from "./export-report";
 import { createImportDesk, withImported } from "./imports";
+import { muteAt, withMute } from "./mutes";
+import { createMaintenanceDesk } from "./maintenance";
 import { changeLogins, keptLogins, loginChanges, refuseOtherLogin } from "./logins";
 import type { Passwords } from "./passwords";
 import type { Questions } from "./questions";
@@ -55,6 +63,7 @@ export interface HandlerParts {
   readonly debugLog: DebugLog;
   readonly history: HistoryStore;
   readonly past: PastStore;
+  readonly knownThen: KnownThen;
   readonly questions: Questions;
   readonly access: Access;
   readonly secrets: SessionSecrets;
@@ -69,12 +78,15 @@ export interface HandlerParts {
   readonly operator: string;
   readonly engineOf: (cluster: Cluster) => AnyEngine;
   readonly hosts: Document<ImportedHost[]>;
+  readonly maintenance: Document<Maintenance[]>;
   readonly reported: Document<Reported[]>;
+  readonly mutes: Document<Mute[]>;
   readonly config: () => Promise<SshConfig>;
   readonly sshConfigPath: string;
   readonly wire: Wire;
   readonly monitor: Monitor;
   readonly runner: Runner;
+  readonly byItself: ByItself;
   readonly announce: <N extends EventName>(name: N, payload: EventPayload<N>) => void;
 }
 
@@ -136,7 +148,12 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
   };
   const rowOf = createRows();
   const rowNow = (cluster: Cluster): ClusterSummary =>
-    rowOf(cluster, parts.monitor.latest(cluster.clusterId), parts.runner.openRun(cluster.clusterId)?.runId ?? null);
+    rowOf(
+      cluster,
+      parts.monitor.latest(cluster.clusterId),
+      parts.runner.openRun(cluster.clusterId)?.runId ?? null,
+      muteAt(parts.mutes.read(), cluster.clusterId, parts.clock.nowMs()),
+    );
   /** What is read as it stands there; null while a part of it is not. */
   let begunInventory: readonly Cluster[] | null = null;
   /** What the view was told of last. */
@@ -205,6 +222,30 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
 
   const requests: Handlers = {
     ...desk,
+    ...createMaintenanceDesk({
+      ...parts,
+      document: parts.maintenance,
+      pause,
+      newId: randomUUID,
+      readNow: (clusters) => {
+        followHosts();
+        return Promise.all(
+          clusters.map(async ({ clusterId, name }) => {
+            await parts.monitor.refresh(clusterId);
+            const seen = parts.monitor.latest(clusterId);
+            if (seen === null) throw new RequestError("not-found", sentence("recovery/cluster-gone", { name }));
+            return seen;
+          }),
+        );
+      },
+      clusters: () => parts.inventory.read(),
+      latest: (clusterId) => parts.monitor.latest(clusterId),
+      note,
+      changed: (clusters) => {
+        if (parts.core.watch) for (const { clusterId } of clusters) parts.monitor.refreshSoon(clusterId);
+      },
+      announce: (all) => parts.announce("maintenance:changed", all),
+    }),
     "about:read": () =>
       Promise.resolve({ version: parts.core.version, electron: parts.core.electron, engines: engines.map(describe) }),
     "catalogue:read": ({ language }) => Promise.resolve({ ...catalogues[language] }),
@@ -220,7 +261,11 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
       return Promise.resolve([...parts.damage.unseen()]);
     },
     "fleet:read": () => Promise.resolve(fleet()),
-    "cluster:read": ({ clusterId }) => Promise.resolve(parts.monitor.latest(clusterOf(clusterId).clusterId)),
+    "cluster:read": ({ clusterId }) => {
+      // The window asks after each reading of what it shows, and of nothing else.
+      parts.monitor.hasten(clusterOf(clusterId).clusterId);
+      return Promise.resolve(parts.monitor.latest(clusterId));
+    },
     "cluster:refresh": ({ clusterId }) => {
       followHosts();
       parts.access.retryNow(clusterOf(clusterId).nodes.map(({ node }) => node));
@@ -238,7 +283,9 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
       begun.delete(clusterId);
       await parts.history.forget(clusterId);
       await parts.past.forget(clusterId);
+      await parts.knownThen.forget(clusterId);
       await parts.reported.update((kept) => kept.filter((one) => one.clusterId !== clusterId));
+      await parts.mutes.update((kept) => kept.filter((one) => one.clusterId !== clusterId));
       const stillUsed = new Set(parts.inventory.read().flatMap(({ nodes }) => nodes.map(({ node }) => node)));
       await Promise.all(
         cluster.nodes.filter(({ node }) => !stillUsed.has(node)).map(({ node }) => parts.access.forget(node)),
@@ -256,8 +303,18 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
       );
       tellFleet();
     },
-    "evidence:read": ({ clusterId, evidenceId }) =>
-      Promise.resolve(redactAll(parts.monitor.evidence(clusterId, evidenceId))),
+    "cluster:mute": async ({ clusterId, untilMs, reason }) => {
+      clusterOf(clusterId);
+      const { operator } = parts;
+      const fromMs = parts.clock.nowMs();
+      const mute = untilMs === null || untilMs <= fromMs ? null : { clusterId, fromMs, untilMs, operator, reason };
+      await parts.mutes.update((kept) => withMute(kept, clusterId, mute, fromMs));
+      tellFleet();
+    },
+    "evidence:read": ({ clusterId, evidenceId, atMs }) =>
+      atMs !== undefined
+        ? parts.past.evidence(clusterId, evidenceId, atMs)
+        : Promise.resolve(redactAll(parts.monitor.evidence(clusterId, evidenceId))),
     "logs:read": async ({ clusterId, mostLines, after }) => {
       const cluster = clusterOf(clusterId);
       const engine = engines.find(({ id }) => id === cluster.engine);
@@ -266,11 +323,15 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
       const { access, clock } = parts;
       const clockOffsetMs = (node: string): number | null => offsetOf(parts.monitor.latest(clusterId), node);
       const from = { access, siteOf, clockOffsetMs, nowMs: () => clock.nowMs() };
-      return redactAll(await readLogs(from, engine, cluster.members, mostLines, after));
+      const logs = redactAll(await readLogs(from, engine, cluster.members, mostLines, after));
+      if (parts.core.watch) parts.past.noteLines(clusterId, logs.lines);
+      return logs;
     },
     "history:read": ({ clusterId, series, fromMs }) =>
       parts.history.read(clusterOf(clusterId).clusterId, series, fromMs, parts.monitor.pauseMs()),
     "past:read": ({ clusterId, fromMs, untilMs }) => parts.past.read(clusterOf(clusterId).clusterId, fromMs, untilMs),
+    "cluster:then": ({ clusterId, atMs }) => knownAt(parts, clusterOf(clusterId).clusterId, atMs),
+    "fleet:then": ({ atMs }) => fleetAt(parts, atMs),
     "hosts:list": async () => [...knownHosts(parts, await parts.config())],
     "hosts:preview-import": ({ format }) => imports.preview(format),
     "hosts:accept-import": ({ importId }) => imports.accept(importId),
@@ -321,9 +382,13 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
       parts.questions.answer(questionId, answer)
         ? Promise.resolve()
         : Promise.reject(new RequestError("not-found", sentence("request/question-gone"))),
-    "recovery:plan": ({ clusterId, action, target }) => {
+    "recovery:plan": ({ clusterId, action, target, command }) => {
       followHosts();
-      return parts.runner.plan(clusterOf(clusterId), action, target);
+      return parts.runner.plan(clusterOf(clusterId), action, target, command?.trim());
+    },
+    "recovery:plan-rest": ({ runId }) => {
+      followHosts();
+      return parts.runner.planRest(runId);
     },
     "recovery:plan-undo": ({ runId }) => {
       followHosts();
@@ -337,7 +402,10 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     "recovery:journal": () =>
       Promise.resolve({ barred: parts.runner.barred(), problem: parts.runner.journalProblem() }),
     "recovery:runs": ({ clusterId }) => Promise.resolve([...parts.runner.runs(clusterId)]),
-    "report:export": (argument) => exportReport(parts, clusterOf(argument.clusterId), argument),
+    "report:export": (argument) => {
+      const { clusterId } = argument;
+      return exportReport(parts, clusterId === null ? parts.inventory.read() : [clusterOf(clusterId)], argument);
+    },
     "diagnostics:save": async () => {
       const path = await parts.core.shell.chooseSavePath("evenkeel-diagnostics.json");
       if (path === null) return null;

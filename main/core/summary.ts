@@ -1,10 +1,12 @@
 import { actsFor } from "../../contract/acts";
 import type { Assessment, ClusterSummary } from "../../contract/assessment";
-import { explainedBy, worstFirst } from "../../contract/findings";
+import { chainUnder, worstFirst } from "../../contract/findings";
 import type { Cluster } from "../../contract/inventory";
+import type { Mute } from "../../contract/mutes";
 
 /** A down cluster's card tells this many of the things that follow from its worst finding. */
 const mostConsequences = 3;
+const mostOthers = 20;
 
 /** As `summaryOf`, which makes a row anew only when what it is made of is another: most clusters of a large fleet are as they were. */
 export function createRows(): typeof summaryOf {
@@ -19,9 +21,14 @@ export function createRows(): typeof summaryOf {
 }
 
 /** Pure. What the fleet page tells of a cluster; null for one that was not read yet. */
-export function summaryOf(cluster: Cluster, assessment: Assessment | null, openRunId: string | null): ClusterSummary {
+export function summaryOf(
+  cluster: Cluster,
+  assessment: Assessment | null,
+  openRunId: string | null,
+  mute: Mute | null = null,
+): ClusterSummary {
   const findings = assessment?.findings ?? [];
-  const worst = worstFirst(findings)[0] ?? null;
+  const [worst = null, ...others] = worstFirst(findings);
   const counted = assessment?.tolerances.filter(({ isAside }) => isAside !== true) ?? [];
   const known = counted.map(({ tolerates }) => tolerates);
   const act = worst === null ? undefined : actsFor(worst, findings, assessment?.recoveries ?? [])[0];
@@ -37,7 +44,8 @@ export function summaryOf(cluster: Cluster, assessment: Assessment | null, openR
     level: assessment?.level ?? "unknown",
     unknowns: assessment?.unknowns ?? 0,
     worstFinding: worst,
-    consequences: worst === null ? [] : explainedBy(worst, findings).slice(0, mostConsequences),
+    consequences: worst === null ? [] : chainUnder(worst, findings).slice(0, mostConsequences),
+    otherFindings: others.slice(0, mostOthers),
     act:
       act === undefined || act.target === null || act.objections.length > 0
         ? null
@@ -46,5 +54,6 @@ export function summaryOf(cluster: Cluster, assessment: Assessment | null, openR
     takenAt: assessment?.takenAt ?? null,
     staleAfterMs: assessment?.staleAfterMs ?? 0,
     openRunId,
+    mute,
   };
 }

@@ -1,3 +1,4 @@
+import type { AutomaticKind } from "../../contract/automatic";
 import type { Balance } from "../../contract/balance";
 import type { Consistency } from "../../contract/consistency";
 import type { EvidenceId, Figure } from "../../contract/figure";
@@ -6,6 +7,7 @@ import type { Member, ServiceAccess, SettingValue } from "../../contract/invento
 import type { Risk } from "../../contract/recovery";
 import { sentence, type Catalogue, type Code, type Fact, type Language, type Sentence } from "../../contract/sentence";
 import type { IfGone, Tolerance } from "../../contract/tolerance";
+import type { Drawing } from "../../contract/topology";
 import type {
   Call,
   HadoopCall,
@@ -61,6 +63,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   snapshot(members: readonly MemberReadings<F, P>[]): S;
   /** One entry a member, in the order of the inventory. */
   members(snapshot: S): readonly EngineMember[];
+  /** Left out where the tables of `consistency` tell who copies from whom, and that is all. */
+  drawing?(snapshot: S): Drawing;
   readonly health: readonly HealthRule<S>[];
   balance(snapshot: S): readonly Balance[];
   consistency(snapshot: S): Consistency;
@@ -101,6 +105,12 @@ export interface LogPattern {
   readonly code: string;
   readonly level: Level;
   readonly pattern: RegExp;
+  /**
+   * Who writes it has noticed that the leader is gone. Where a lock runs out nobody writes of a loss, and it is the line of who acts on it.
+   * Not for a line that is repeated for as long as somebody is away.
+   * A pattern where only some of its lines are about a leader.
+   */
+  readonly noticesLoss?: true | RegExp;
 }
 
 export interface EngineMember {
@@ -212,6 +222,10 @@ export interface Step extends Operation {
   readonly takesBack?: true;
   /** It must leave so soon after the step before it was sent, which holds something back for no longer. */
   readonly withinMs?: number;
+  /** In work that goes from member to member: whose turn it belongs to. Each turn can be done without those before it. */
+  readonly turnOf?: string;
+  /** It restarts its host, and is over when that is back. */
+  readonly reboots?: true;
 }
 
 /** What matters where a step is taken back at once. */
@@ -249,6 +263,8 @@ export interface RecoveryAction<S> {
   plan(snapshot: S, target: string): PlannedSteps;
   /** How long fresh readings may take to show the goal. */
   readonly verifyWithinMs: number;
+  /** What it may answer by itself, where a person allowed that kind; left out: only a person starts it. */
+  readonly byItself?: { readonly kind: AutomaticKind; readonly answers: readonly FindingCode[] };
 }
 
 export interface PlannedSteps {

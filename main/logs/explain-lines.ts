@@ -36,7 +36,14 @@ export function explainLines(
         node: origin.node,
         at: last,
         text: origin.kind === "journal" ? withoutJournalTime(line) : line,
-        explanation: found === undefined ? null : { code: found.code, level: found.level },
+        explanation:
+          found === undefined
+            ? null
+            : {
+                code: found.code,
+                level: found.level,
+                ...((found.noticesLoss === true || found.noticesLoss?.test(line)) && { noticesLoss: true }),
+              },
       };
     });
 }

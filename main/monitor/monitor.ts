@@ -4,7 +4,8 @@ import { wantsAnotherLook } from "../../contract/findings";
 import type { Level } from "../../contract/health";
 import type { Cluster } from "../../contract/inventory";
 import { assess } from "../assess/assess";
-import type { DiskHistory } from "../assess/filling-disks";
+import type { InMaintenance } from "../assess/maintenance";
+import { withReadings, type LastReadings, type ShownFigures } from "../assess/watched-figures";
 import type { Clock } from "../clock";
 import type { AnyEngine } from "../engine/engine";
 import { createLine } from "../line";
@@ -13,7 +14,8 @@ import type { TakeReadings } from "../probe/run-probes";
 import type { Observer } from "../recovery/ports";
 import type { Access } from "../ssh/access";
 import { gather, type Gathered } from "./gather";
-import { longerPauseMs, keepPace, lastKnown, type Pace } from "./pace";
+import { keepPace, lastKnown, measureCost, pausesMs, type ByUrgency, type Pace } from "./pace";
+import type { PastFigures } from "./past-figures";
 
 /** Keeps one assessment of each watched cluster fresh, and takes observations for the recovery runner. */
 export interface Monitor extends Observer {
@@ -24,6 +26,8 @@ export interface Monitor extends Observer {
   refresh(clusterId: string): Promise<void>;
   /** As `refresh`, where nobody waits for it: what it gives is announced, and what goes wrong ends nothing. */
   refreshSoon(clusterId: string): void;
+  /** Its next reading comes as soon as that of a cluster that is not well; in a large fleet the others wait for minutes. */
+  hasten(clusterId: string): void;
   latest(clusterId: string): Assessment | null;
   evidence(clusterId: string, evidenceId: EvidenceId): EvidenceDetail | null;
   /** Between two readings of a cluster that is well. */
@@ -43,10 +47,16 @@ export interface MonitorParts {
   readonly engineOf: (cluster: Cluster) => AnyEngine;
   /** The engine that reads the hosts themselves, for every cluster. */
   readonly host: AnyEngine;
-  /** Of a cluster's hosts over the last days. Never rejects. */
-  readonly diskHistory: (cluster: Cluster) => Promise<DiskHistory>;
+  /** What is kept of these figures of a cluster. Never rejects. */
+  readonly pastFigures: (clusterId: string, shown: () => ShownFigures) => Promise<PastFigures>;
+  /** Hosts that somebody works on now. */
+  readonly inMaintenance: () => InMaintenance;
   readonly pauseMs: () => number;
+  /** Processor time that the core has used. */
+  readonly usedMs: () => number;
   readonly watch: boolean;
+  /** Until then only what is asked for is read. */
+  readonly beginsAfter?: Promise<void> | undefined;
   /** `begunAt`: when its readings began, by the monotonic clock; null when nothing new was read. */
   readonly announce: (assessment: Assessment, begunAt: number | null) => void;
 }
@@ -55,6 +65,7 @@ interface Watched {
   readonly cluster: Cluster;
   readonly pace: Pace;
   assessment: Assessment | null;
+  isHastened: boolean;
   taken: ReadonlyMap<EvidenceId, Taken>;
 }
 
@@ -70,22 +81,20 @@ const readAtOnce = 16;
 const readingWorkMs = 5_000;
 
 export function createMonitor(given: MonitorParts): Monitor {
-  const inLine = createLine(readAtOnce, readingWorkMs);
+  const line = createLine(readAtOnce, readingWorkMs);
+  const inLine: typeof line = (turn) => given.beginsAfter?.then(() => line(turn)) ?? line(turn);
   const watched = new Map<string, Watched>();
   const parts = { ...given, pauseMs: lastKnown(given.pauseMs, firstPauseMs, (error) => report("the pause", error)) };
-  const isCalm = (level: Level): boolean => level === "ok" || level === "watch";
-  const pauseFor = (some: readonly Watched[]): number =>
-    longerPauseMs(
-      parts.pauseMs(),
-      some.reduce((sum, { cluster }) => sum + cluster.members.length, 0),
-    );
-  const calmMs = (): number => pauseFor([...watched.values()]);
-  /** What is not well is followed as closely as the person wishes, as long as that is not half the fleet. */
-  const pauseAfter = (level: Level): number =>
-    isCalm(level)
-      ? calmMs()
-      : pauseFor([...watched.values()].filter(({ assessment }) => assessment !== null && !isCalm(assessment.level)));
-  const staleAfter = (level: Level): number => 3 * pauseAfter(level) + 10_000;
+  const cost = measureCost(parts.usedMs);
+  const pauses = (): ByUrgency => pausesMs(parts.pauseMs(), membersOf(watched.values()), cost.costMs());
+  const pauseAfter = (level: Level): number => pauses()[isCalm(level) ? "calm" : "close"];
+  /** Two readings may be missed, but not where they are minutes apart. */
+  const staleAfter = (level: Level): number => {
+    const pauseMs = pauseAfter(level);
+    return pauseMs + Math.min(2 * pauseMs, Math.max(60_000, pauseMs / 2)) + 10_000;
+  };
+  /** Links that have to show that they are alive: until then a host that sleeps no more would look out of reach. */
+  let proving: Promise<void> | null = null;
   /** By the monotonic clock: what was begun before is not of now, however late it comes. */
   let distrustedAt = -Infinity;
   /** Of each cluster the last look, a cycle's or a recovery's: one silence proves nothing, so the next look is held against it. */
@@ -100,20 +109,23 @@ export function createMonitor(given: MonitorParts): Monitor {
     );
     const isWatched = (): boolean => watched.get(cluster.clusterId) === entry;
     const look = async (): Promise<void> => {
+      entry.isHastened = false;
       const { assessment, taken, begunAt } = await cycle();
       entry.assessment = begunAt > distrustedAt ? assessment : { ...assessment, staleAfterMs: 0 };
       entry.taken = taken;
+      cost.read(cluster.members.length);
       if (isWatched()) parts.announce(entry.assessment, begunAt);
     };
     const entry: Watched = {
       cluster,
       assessment: null,
+      isHastened: false,
       taken: new Map(),
       pace: keepPace({
         pauseMs: () => {
           const { assessment } = entry;
           // Whose hosts are still logging in is read as soon as they may be there.
-          return assessment === null || isConnecting(assessment) ? parts.pauseMs() : pauseAfter(assessment.level);
+          return assessment === null || isConnecting(assessment) ? parts.pauseMs() : pauses()[urgencyOf(entry)];
         },
         inLine,
         // One cluster that cannot be judged must not take the core, and with it all others, down. What was forgotten lost its hosts under it.
@@ -142,10 +154,22 @@ export function createMonitor(given: MonitorParts): Monitor {
   return {
     add,
     remove,
-    refresh: async (clusterId) => watched.get(clusterId)?.pace.now(),
-    refreshSoon: (clusterId) => watched.get(clusterId)?.pace.soon(),
+    refresh: async (clusterId) => {
+      if (proving !== null) await proving;
+      await watched.get(clusterId)?.pace.now();
+    },
+    refreshSoon: (clusterId) => {
+      if (proving === null) watched.get(clusterId)?.pace.soon();
+      else void proving.then(() => watched.get(clusterId)?.pace.soon());
+    },
+    hasten: (clusterId) => {
+      const entry = watched.get(clusterId);
+      if (entry === undefined || entry.isHastened) return;
+      entry.isHastened = true;
+      entry.pace.shorten();
+    },
     latest: (clusterId) => watched.get(clusterId)?.assessment ?? null,
-    pauseMs: calmMs,
+    pauseMs: () => pauses().calm,
     evidence: (clusterId, evidenceId) => detailOf(watched.get(clusterId)?.taken.get(evidenceId)),
     observe: async (engine, cluster) => {
       const startedAt = parts.clock.nowMs();
@@ -156,6 +180,12 @@ export function createMonitor(given: MonitorParts): Monitor {
     },
     distrust: (ready) => {
       distrustedAt = parts.clock.monotonicMs();
+      if (ready !== undefined) {
+        const own = ready.finally(() => {
+          if (proving === own) proving = null;
+        });
+        proving = own;
+      }
       lastLooks.clear();
       for (const entry of watched.values()) {
         if (entry.assessment !== null) {
@@ -169,6 +199,20 @@ export function createMonitor(given: MonitorParts): Monitor {
     },
     close: () => [...watched.keys()].forEach(remove),
   };
+}
+
+function isCalm(level: Level): boolean {
+  return level === "ok" || level === "watch";
+}
+
+function urgencyOf({ assessment, isHastened }: Watched): keyof ByUrgency {
+  return isHastened || (assessment !== null && !isCalm(assessment.level)) ? "close" : "calm";
+}
+
+function membersOf(all: Iterable<Watched>): ByUrgency {
+  const members = { close: 0, calm: 0 };
+  for (const one of all) members[urgencyOf(one)] += one.cluster.members.length;
+  return members;
 }
 
 function isConnecting({ nodes }: Assessment): boolean {
@@ -194,18 +238,26 @@ function cycleOf(
   const hosts = cluster.nodes.map((node) => ({ member: "host", node: node.node, settings: {} }));
   return parts.engineOf(cluster).open((engine) =>
     parts.host.open((host) => {
-      let previous: { engine: Gathered<never, never>; host: Gathered<never, never>; assessment: Assessment } | null =
-        null;
+      let previous: {
+        engine: Gathered<never, never>;
+        host: Gathered<never, never>;
+        assessment: Assessment;
+        last: LastReadings;
+      } | null = null;
       let count = 0;
       return async (): Promise<Round> => {
         const startedAt = parts.clock.monotonicMs();
-        const [seen, hostsSeen, diskHistory] = await Promise.all([
+        const [seen, hostsSeen] = await Promise.all([
           gather(parts, engine, cluster.members, previous?.engine ?? null),
           gather(parts, host, hosts, previous?.host ?? null),
-          parts.diskHistory(cluster),
         ]);
         looked(seen as never);
+        const kept = await parts.pastFigures(cluster.clusterId, () => ({
+          members: engine.members(engine.snapshot(seen.members)),
+          nodes: host.members(host.snapshot(hostsSeen.members)),
+        }));
         count += 1;
+        const last: LastReadings = previous?.last ?? new Map();
         const taken = new Map([...seen.taken, ...hostsSeen.taken]);
         const assessment = assess({
           cluster,
@@ -213,7 +265,8 @@ function cycleOf(
           members: seen.members,
           host,
           hosts: hostsSeen.members,
-          diskHistory,
+          inMaintenance: parts.inMaintenance(),
+          past: { ...kept, last },
           transports: new Map(cluster.nodes.map(({ node }) => [node, parts.access.node(node).transport()])),
           evidence: [...taken.values()].map((one) => one.reading.evidence),
           previous: previous?.assessment ?? null,
@@ -223,7 +276,12 @@ function cycleOf(
           tookMs: parts.clock.monotonicMs() - startedAt,
           staleAfter: parts.staleAfter,
         });
-        previous = { engine: seen as never, host: hostsSeen as never, assessment };
+        previous = {
+          engine: seen as never,
+          host: hostsSeen as never,
+          assessment,
+          last: withReadings(last, assessment),
+        };
         return { assessment, taken, begunAt: startedAt };
       };
     }),

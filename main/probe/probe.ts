@@ -14,7 +14,16 @@ export type Ask =
 
 /** Something asked of a service behind a node over a stream the node dialled: no process is started there. */
 export type Call = ServiceCall | CertificateCall;
-export type ServiceCall = PostgresCall | RedisCall | HttpCall | WordCall | KafkaCall | CqlCall | HadoopCall;
+export type ServiceCall =
+  | PostgresCall
+  | RedisCall
+  | HttpCall
+  | WordCall
+  | ZnodeCall
+  | KafkaCall
+  | CqlCall
+  | JmxCall
+  | HadoopCall;
 
 /** The answer's text is the certificate that the call's service shows, as JSON (`Certificate`), whether it is known or not. */
 export interface CertificateCall {
@@ -116,6 +125,8 @@ export type KafkaList =
   | { readonly partitionLedBy: number }
   /** Of a `DescribeProducers`: the partitions that this broker leads and that nobody who reads committed messages may read to the end. */
   | { readonly partitionHeldBackOn: number }
+  /** Of a `DescribeTopicPartitions`: every partition without a leader. Of a `ListOffsets`: where this broker's own copies of them end. */
+  | { readonly partition: "offline" }
   /** Of a `DescribeTransactions`: every transaction that this broker coordinates and that has not ended. */
   | { readonly transaction: "unfinished" };
 
@@ -135,6 +146,12 @@ export interface WordCall {
   readonly word: string;
 }
 
+/** Reads one znode in a session of its own. The answer's text is `{"error":0,"data":"0a03…"}`: ZooKeeper's code, and the bytes in hexadecimal. */
+export interface ZnodeCall extends Omit<WordCall, "kind" | "word"> {
+  readonly kind: "znode";
+  readonly path: string;
+}
+
 /** A `SELECT JSON` that reads; the answer's text is the rows as a JSON list, each as Cassandra itself wrote it. */
 export interface CqlCall {
   readonly kind: "cql";
@@ -147,6 +164,15 @@ export interface CqlLogin {
   /** Empty for the role that a new cluster has; asked for only where the node wants a login. */
   readonly user: string;
   readonly tls?: Tls | null;
+}
+
+/** The answer's text is `{"beans":[{"name":…, ATTRIBUTE:…}]}`, or `{"error":…}` where the JVM refuses, as one that wants a login does. */
+export interface JmxCall {
+  readonly kind: "jmx";
+  readonly service: string;
+  readonly target: Extract<DialTarget, { readonly kind: "tcp" }>;
+  /** The attributes to be read, by the name of their bean or a pattern with `*`. */
+  readonly beans: Readonly<Record<string, readonly string[]>>;
 }
 
 /**
@@ -188,6 +214,8 @@ export interface Probe<T> {
    * member got no answer in the same round, so it costs nothing where all is well.
    */
   readonly asked?: "in-cycles" | "for-recoveries" | "when-silent";
+  /** Pure. Asked after the member's other probes, and only where their readings show that it is needed. */
+  isNeeded?(others: Readings<Probes>): boolean;
   /**
    * Pure and total over texts: returns the value, throws NotThere when the engine says there is no such thing here,
    * ParseError on a text it does not know.

@@ -1,5 +1,5 @@
 import type { Evidence, EvidenceId } from "../../contract/figure";
-import { sentence, type Sentence } from "../../contract/sentence";
+import { sentence, type Code, type Sentence } from "../../contract/sentence";
 import type { Clock } from "../clock";
 import type { Ending, Limits, NodeAccess } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";
@@ -13,6 +13,7 @@ import {
   type Probe,
   type Probes,
   type Reading,
+  type Readings,
   type Taken,
 } from "./probe";
 import { showAsk } from "./show-ask";
@@ -61,18 +62,25 @@ export function createTakeReadings(parts: TakeParts): TakeReadings {
       return [name, isFresh ? earlier : await take(parts, access, id, probe)];
     };
     const all = Object.entries(probes);
-    const first = await Promise.all(all.filter(([, probe]) => probe.asked !== "when-silent").map(ask));
-    const isSilent = first.some(([, { reading }]) => reading.kind === "failed" && isSilence(reading.reason));
+    const first = await Promise.all(all.filter(([, probe]) => !comesLater(probe)).map(ask));
+    const others = Object.fromEntries(first.map(([name, { reading }]) => [name, reading]));
     const rest = all
-      .filter(([, probe]) => probe.asked === "when-silent")
-      .map(([name, probe]): Promise<readonly [string, Taken]> => {
-        const id = evidenceId(access.node, member, name);
-        return isSilent
-          ? ask([name, probe])
-          : Promise.resolve([name, leftOut(parts, access, id, probe, "probe/asked-when-silent")]);
+      .filter(([, probe]) => comesLater(probe))
+      .map(async ([name, probe]): Promise<readonly [string, Taken]> => {
+        const why = whyNotAsked(probe, others);
+        if (why === null) return ask([name, probe]);
+        return [name, leftOut(parts, access, evidenceId(access.node, member, name), probe, why)];
       });
     return Object.fromEntries([...first, ...(await Promise.all(rest))]);
   };
+}
+
+const comesLater = (probe: Probe<unknown>): boolean => probe.asked === "when-silent" || "isNeeded" in probe;
+
+function whyNotAsked(probe: Probe<unknown>, others: Readings<Probes>): Code | null {
+  if (probe.isNeeded !== undefined) return probe.isNeeded(others) ? null : "probe/asked-when-needed";
+  const isSilent = Object.values(others).some((reading) => reading.kind === "failed" && isSilence(reading.reason));
+  return isSilent ? null : "probe/asked-when-silent";
 }
 
 /**
@@ -81,17 +89,12 @@ export function createTakeReadings(parts: TakeParts): TakeReadings {
  */
 function keptMs(reading: Reading<unknown>, everyMs: number): number {
   if (reading.kind === "value") return everyMs;
+  if (reading.reason.code === "probe/asked-when-needed") return 0;
   const isAnswered = reading.kind === "not-there" || reading.reason.code === unreadable;
   return isAnswered ? Math.min(everyMs, keptWithoutValueMs) : 0;
 }
 
-function leftOut(
-  parts: TakeParts,
-  access: NodeAccess,
-  id: EvidenceId,
-  probe: Probe<unknown>,
-  why: "probe/asked-seldom" | "probe/asked-when-silent",
-): Taken {
+function leftOut(parts: TakeParts, access: NodeAccess, id: EvidenceId, probe: Probe<unknown>, why: Code): Taken {
   const evidence: Evidence = {
     id,
     node: access.node,
@@ -171,8 +174,10 @@ async function put(parts: TakeParts, access: NodeAccess, probe: Probe<unknown>):
     case "redis":
     case "http":
     case "words":
+    case "znode":
     case "kafka":
     case "cql":
+    case "jmx":
     case "hadoop":
     case "certificate":
       return callOn(parts.wire, access, ask, limits);

@@ -14,8 +14,10 @@ export function showAsk(access: NodeAccess, ask: Ask): string {
     case "redis":
     case "http":
     case "words":
+    case "znode":
     case "kafka":
     case "cql":
+    case "jmx":
     case "hadoop":
     case "certificate":
       return `${showCall(ask)}\n-- ${recipientOf(ask)}`;
@@ -34,6 +36,12 @@ export function showCall(call: Call): string {
       return `${call.method} ${call.path}${call.body === undefined ? "" : `\n${call.body}`}`;
     case "words":
       return call.word;
+    case "jmx":
+      return Object.entries(call.beans)
+        .map(([name, attributes]) => `${name} ${attributes.join(" ")}`)
+        .join("\n");
+    case "znode":
+      return `get ${call.path}`;
     case "kafka":
       return `${call.request} ${JSON.stringify(call.ofEvery === undefined ? call.body : { ofEvery: call.ofEvery })}`;
     case "hadoop":
@@ -57,6 +65,8 @@ export function recipientOf(call: Call): string {
       return `${tls === null ? "http" : "https"}://${account === undefined ? "" : `${account.user}@`}${targetName(target)}`;
     }
     case "words":
+    case "jmx":
+    case "znode":
       return targetName(call.target);
     case "kafka":
       return targetName(call.login.target);

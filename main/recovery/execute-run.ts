@@ -8,6 +8,7 @@ import { atOnceOf, endOfWayBack, mustStayDown, stateTakenBack, stepsTakenBack } 
 import { fault, judged, judgedAlone, reasonOf, type JudgingParts } from "./judged-look";
 import type { Look } from "./look";
 import type { Lease, Performed, Performer } from "./ports";
+import { isOwnCommand } from "./own-command";
 import { RecoveryError } from "./recovery-error";
 import { abandonedState, canMove, unsentSkipped, waiting, wasSent } from "./run-state";
 
@@ -54,7 +55,7 @@ export async function executeRun(parts: ExecutionParts, live: LiveRun, work: Wor
     if (!work.isUndo) live.record(moved(live.run(), "running"));
     for (const [offset, effect] of work.effects.entries()) {
       const index = work.from + offset;
-      if (live.isStopAsked()) return stop(parts, live, sentence("recovery/stopped"));
+      if (isStopAsked(live, index)) return stop(parts, live, sentence("recovery/stopped"));
       if (parts.trust.wasAwaySince(trustedAt)) {
         const away = sentence("recovery/stopped-away");
         const isLeft = stepsTakenBack(live.run(), index).length === 0;
@@ -82,7 +83,7 @@ async function executeStep(
   const { before, lost } = await judgedAlone(parts, work, step, {
     isWayBack: work.wayBack !== null,
     isOver: (look) => isWayBackOver(live, look),
-    isStopAsked: live.isStopAsked,
+    isStopAsked: () => isStopAsked(live, index),
   });
   if (before.kind === "elsewhere")
     return halt(parts, live, work, index, "skipped", sentence("recovery/way-changed", before.way));
@@ -102,10 +103,13 @@ async function executeStep(
   }
   if (unsafe !== null) return giveUp(parts, live, work, index, "skipped", unsafe);
   // Asked while the readings were taken: the last moment at which nothing was sent.
-  if (live.isStopAsked()) {
+  if (isStopAsked(live, index)) {
     const ending = live.run().steps.some(wasSent) ? "stopped" : "refused";
     return halt(parts, live, work, index, "skipped", sentence("recovery/stopped"), ending);
   }
+  // Their own command they may no longer want: the server is started without it.
+  if (live.isStopAsked() && isOwnCommand(step))
+    return giveUp(parts, live, work, index, "skipped", sentence("recovery/stopped"));
   // The step's own node refuses too, whatever this desktop believes; this is what all of them say.
   if (lost !== null) return halt(parts, live, work, index, "skipped", lost);
   change(live, index, { state: "sent", startedAt: parts.clock.nowMs(), wasSo: missing === null });
@@ -120,8 +124,19 @@ async function executeStep(
     case "unknown":
       return judge(parts, live, work, index, null, performed.reason, false);
     case "answered":
+      if (step.reboots && performed.problem === null) work.lease.forget(step.node);
       return judge(parts, live, work, index, redact(performed.output), performed.problem, performed.problem !== null);
   }
+}
+
+/** A server that was stopped in its turn, or for a person's own command, is started all the same: what they want no more is the rest. */
+function isStopAsked(live: LiveRun, index: number): boolean {
+  if (!live.isStopAsked()) return false;
+  const { steps } = live.run();
+  const [before, next, undone] = [index - 1, index, steps[index]?.undoes ?? -1].map((at) => steps[at]?.step);
+  const isMidTurn =
+    undone?.turnOf !== undefined || (next?.turnOf !== undefined && next.turnOf === before?.turnOf && before.takesBack);
+  return !isMidTurn && !isOwnCommand(before);
 }
 
 /** What would take the run back is the very command that its node refused, or one of those that do. */
@@ -262,6 +277,8 @@ async function perform(
 const longMs = 10 * 60_000;
 /** so often. */
 const followEveryMs = 10_000;
+/** For a host that is away for longer a person need not wait: the run keeps every other recovery from its cluster. */
+const usualRebootMs = 5 * 60_000;
 
 /** How far a long command has come is told from fresh readings; they decide nothing before its node has told of its end. */
 async function followed(
@@ -272,9 +289,11 @@ async function followed(
   performing: Promise<Performed>,
 ): Promise<Performed> {
   const { step } = stepAt(live.run(), index);
-  if (!step.changes || step.deadlineMs <= longMs) return performing;
-  const ended = performing.then(() => true);
+  if (!(step.changes || step.reboots) || step.deadlineMs <= longMs) return performing;
+  const [ended, begunMs] = [performing.then(() => true), parts.clock.monotonicMs()];
   while (!(await Promise.race([ended, parts.pause(followEveryMs).then(() => false)]))) {
+    if (step.reboots && live.isStopAsked() && parts.clock.monotonicMs() - begunMs > usualRebootMs)
+      return { kind: "unknown", reason: sentence("recovery/not-rebooted", { node: step.node }) };
     const seen = await judged(parts, cluster, [step]);
     const waitsFor = seen.kind === "read" ? seen.look.missing(step.postconditions) : null;
     if (waitsFor !== null) tellProgress(live, index, waitsFor);
@@ -298,7 +317,9 @@ async function judge(
   const { step } = stepAt(live.run(), index);
   // A step that changes nothing leaves nothing to see: whether it was done only its node tells.
   if (!step.changes && problem !== null)
-    return halt(parts, live, work, index, isRefusal ? "broken" : "unknown", problem, null, output);
+    return isRefusal
+      ? giveUp(parts, live, work, index, "broken", problem, output)
+      : halt(parts, live, work, index, "unknown", problem, null, output);
   // A call leaves its work to a service, which may go on for as long as the step may take.
   const showsMs = step.changes && step.isRemembered ? Math.min(step.deadlineMs, shownWithinMs) : step.deadlineMs;
   const until = parts.clock.monotonicMs() + showsMs;
@@ -317,7 +338,7 @@ async function judge(
     }
     if (isRefusal && seen.kind === "read") return giveUp(parts, live, work, index, "broken", problem ?? reason, output);
     // Of a step that only waits there is nothing to judge: a person need not wait for it.
-    if (!step.changes && live.isStopAsked())
+    if (!step.changes && isStopAsked(live, index))
       return halt(parts, live, work, index, "skipped", sentence("recovery/stopped"), "stopped", output);
     if (missing === null || !isDeepStrictEqual(reason, missing)) tellProgress(live, index, reason);
     missing = reason;

@@ -2,6 +2,7 @@ import type { PlanUndo, RunRecord, RunStep } from "../../contract/recovery";
 import { sentence, type Sentence } from "../../contract/sentence";
 import type { Condition } from "../engine/engine";
 import type { Look } from "./look";
+import { isOwnCommand } from "./own-command";
 import { isUnsettled, wasSent } from "./run-state";
 
 /** After a run that changed something the cluster is left alone this long, or until a person has looked at it. */
@@ -13,6 +14,15 @@ export function restingOf(runs: readonly RunRecord[], nowMs: number): Sentence |
   if (runs.some(isUnsettled)) return sentence("recovery/another-run");
   const recent = runs.find((run) => run.needsAcknowledgement && nowMs - (run.endedAt ?? run.approvedAt) < cooldownMs);
   return recent === undefined ? null : sentence("recovery/cooldown", { action: recent.action });
+}
+
+/** When a member was fenced by one of these actions; null where it never was, or something was done to it since. */
+export function fencedAt(runs: readonly RunRecord[], fences: readonly string[], member: string): number | null {
+  const last = runs.findLast(
+    ({ action, target, state, steps }) =>
+      target === member && (fences.includes(action) ? steps.some(wasSent) : state === "done"),
+  );
+  return last !== undefined && fences.includes(last.action) ? last.approvedAt : null;
 }
 
 /** Runs of an action on a target within the last day that sent something. */
@@ -87,9 +97,10 @@ export function mustStayDown(run: RunRecord): boolean {
   return run.wayBackEndedBy !== null && stepsToUndo(run, isSeenFinal).some(({ undo }) => undo.endedBy.length > 0);
 }
 
-/** What a run is once it was taken back: what cannot be, such as the restart of a server before, stays done. */
+/** What a run is once it was taken back: what cannot be, such as the restart of a server before or a person's own command, stays done. */
 export function stateTakenBack(run: RunRecord): "undone" | "failed" {
-  return run.steps.some(isSeenFinal) ? "failed" : "undone";
+  const stays = run.steps.some((one) => isSeenFinal(one) || (isOwnCommand(one.step) && wasSent(one)));
+  return stays ? "failed" : "undone";
 }
 
 /**

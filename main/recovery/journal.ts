@@ -45,6 +45,7 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
   /** What stands in the file before this one. */
   let earlier: ReadonlyMap<string, RunRecord> = before.runs;
   let broken = false;
+  let isClosed = false;
 
   const lineOf = (previous: string, run: RunRecord): ReturnType<typeof chainedLine> =>
     chainedLine(previous, { wallMs: clock.nowMs(), monotonicMs: Math.round(clock.monotonicMs()), run });
@@ -82,6 +83,8 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
   if (length > partBytes) beginPart();
   return {
     write: (run) => {
+      // A look may outlast the app's end, and by then the handle may be another file's.
+      if (isClosed) throw unwritable(path, new Error("it is closed"));
       const { digest, line } = lineOf(head, run);
       try {
         if (broken) throw new Error("an earlier write failed");
@@ -100,7 +103,10 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
     runs: () => [...new Map([...earlier, ...latest]).values()],
     head: () => head,
     problem: () => before.problem,
-    close: () => closeSync(handle),
+    close: () => {
+      isClosed = true;
+      closeSync(handle);
+    },
   };
 }
 

@@ -34,7 +34,7 @@ export interface Before {
 /** A host that comes and goes lets no look stand; so many in a row. */
 const looksAtMost = 3;
 
-/** For so long it is waited for what a step needs, */
+/** For so long it is waited for what a step needs (in rolling work for as long as the step may take), */
 const patienceMs = 60_000;
 /** and on the way back, where giving up leaves a server down, so long for what may take its time. */
 const longestMs = 30 * 60_000;
@@ -59,7 +59,7 @@ export async function judgedAlone(
 ): Promise<Before> {
   const waits = isWayBack || step.awaited.length > 0;
   const begunMs = parts.clock.monotonicMs();
-  let until = begunMs + (waits ? patienceMs : 0);
+  let until = begunMs + (waits ? Math.max(patienceMs, step.turnOf === undefined ? 0 : step.deadlineMs) : 0);
   let unsure = 0;
   for (;;) {
     const begunAt = parts.clock.nowMs();

@@ -230,6 +230,9 @@ function keepUp(parts: LeaseParts, taking: Taking): Lease {
         ? null
         : "again";
     },
+    forget: (node) => {
+      for (const known of [taking.held, taking.granted, taking.answers]) known.delete(node);
+    },
     release: async (stillAtWork) => {
       stop();
       await giveBack(parts, taking, stillAtWork);

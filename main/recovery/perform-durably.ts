@@ -20,6 +20,8 @@ export interface DurableParts {
   readonly clock: Clock;
   /** Lets a link that is down be tried again at once. */
   readonly retryNow: () => void;
+  /** The command restarts its host: it has ended well when that tells of another boot, and not before. */
+  readonly reboots?: true | undefined;
 }
 
 /** Runs a command on its node at most once, and follows it over lost links until the node itself tells how it ended. */
@@ -53,10 +55,14 @@ async function follow(parts: DurableParts, id: string, first: DurableState, unti
   let lookMs = firstLookMs;
   let isHurried = false;
   for (;;) {
-    const performed = performedBy(node, state);
+    const performed = (parts.reboots ? rebootedBy : performedBy)(node, state);
     if (performed !== null) return performed;
     const nowMs = parts.clock.monotonicMs();
-    if (nowMs > until) return { kind: "unknown", reason: unsettled(node, state) };
+    if (nowMs > until)
+      return {
+        kind: "unknown",
+        reason: parts.reboots ? sentence("recovery/not-rebooted", { node }) : unsettled(node, state),
+      };
     claimedSinceMs = state.kind === "claimed" ? (claimedSinceMs ?? nowMs) : null;
     const isStuck = claimedSinceMs !== null && nowMs - claimedSinceMs > claimedForMs;
     if (state.kind !== "none" && !isStuck) {
@@ -97,6 +103,14 @@ function performedBy(node: string, state: DurableState): Performed | null {
     case "done":
       return { kind: "answered", output: state.output, problem: problemOf(node, state) };
   }
+}
+
+/** A host that goes down ends the command, or its keeper, in whatever way: only an error of its own tells that it will not. */
+function rebootedBy(node: string, state: DurableState): Performed | null {
+  if (state.kind !== "dead" && state.kind !== "done") return performedBy(node, state);
+  if (state.isRebooted === true) return { kind: "answered", output: state.output, problem: null };
+  const hasFailed = state.kind === "done" && state.ending.kind !== "killed" && problemOf(node, state) !== null;
+  return hasFailed ? performedBy(node, state) : null;
 }
 
 function unsettled(node: string, state: DurableState): ReturnType<typeof sentence> {

@@ -21,7 +21,8 @@ export function createPerformer(parts: {
   readonly wire: Wire;
   readonly clock: Clock;
 }): Performer {
-  const durable = (access: NodeAccess): DurableParts => ({
+  const durable = (access: NodeAccess, reboots: true | undefined): DurableParts => ({
+    reboots,
     access,
     clock: parts.clock,
     retryNow: () => parts.access.retryNow([access.node]),
@@ -60,7 +61,7 @@ export function createPerformer(parts: {
         return reasonOf(error, node);
       }
     },
-    perform: async (id, { node, reachedAs, shown, deadlineMs }, effect, leaseId, latestAt) => {
+    perform: async (id, { node, reachedAs, shown, deadlineMs, reboots }, effect, leaseId, latestAt) => {
       const access = parts.access.node(node).by(reachedAs);
       try {
         await access.ready();
@@ -70,11 +71,11 @@ export function createPerformer(parts: {
         return { kind: "not-sent", reason: reasonOf(error, node) };
       }
       return effect.kind === "run"
-        ? performDurably(durable(access), id, effect.command, deadlineMs, leaseAsk("keep", leaseId))
+        ? performDurably(durable(access, reboots), id, effect.command, deadlineMs, leaseAsk("keep", leaseId))
         : callOn(access, effect, deadlineMs, leaseId, latestAt);
     },
-    recall: (id, { node, reachedAs }, withinMs) =>
-      recallDurably(durable(parts.access.node(node).by(reachedAs)), id, withinMs),
+    recall: (id, { node, reachedAs, reboots }, withinMs) =>
+      recallDurably(durable(parts.access.node(node).by(reachedAs), reboots), id, withinMs),
   };
 
   function refuseLate(node: string, latestAt: number): void {

@@ -3,10 +3,13 @@ import type { Cluster } from "../../contract/inventory";
 import { redact } from "../../contract/redact";
 import type { Confirmation, Plan, PlanStep, PlanUndo, Risk, RunRecord } from "../../contract/recovery";
 import { sentence, type Sentence } from "../../contract/sentence";
-import type { Condition, Operation, Effect, RecoveryAction, Step } from "../engine/engine";
+import { turnsLeftBy } from "../../contract/turns";
+import type { Condition, Operation, Effect, PlannedSteps, RecoveryAction, Step } from "../engine/engine";
 import { lookAt, lookFrom, observeFresh, type LookParts } from "./look";
 import type { Performer } from "./ports";
-import { atOnceOf, recentOn, stepsToUndo, undoObstacle } from "./guards";
+import { commandWarnings, isOwnCommand, rebootObjections, takesCommand, withCommand } from "./own-command";
+import { atOnceOf, fencedAt, recentOn, stepsToUndo, undoObstacle } from "./guards";
+import { wasSent } from "./run-state";
 
 /** A plan with what it would send, kept in the core; a view only ever sees the plan. */
 export interface Draft {
@@ -23,23 +26,36 @@ const planLivesMs = 15 * 60_000;
 /** An undo has no goal of its own to wait for beyond what its steps were judged by. */
 const undoVerifyMs = 60_000;
 /** More runs of one action on one target within a day are confirmed by a text that says so. */
-const runsADay = 2;
+export const runsADay = 2;
 
 export interface PlanningParts extends LookParts {
   readonly performer: Performer;
   readonly newId: () => string;
+  /** Of all clusters, each with the name of its own. */
+  readonly serversOn: (node: string) => readonly string[];
   /** The SSH logins on the way to a node, and whether a connection that is open says so. */
   readonly reachedAs: (cluster: Cluster, node: string) => Promise<{ readonly way: string; readonly isOpen: boolean }>;
+}
+
+/** What a plan is asked for. */
+export interface Wish {
+  readonly action: string;
+  readonly target: string;
+  /** A person's own, for while each server is stopped; empty for none. */
+  readonly command: string;
+  /** Members that have had their turn already. */
+  readonly leftOut: readonly string[];
+  /** What is to be said of the run that it goes on from. */
+  readonly told?: readonly Sentence[];
 }
 
 /** Looks at the cluster now and plans from what is seen, or says why not; what the readings no longer show of `restsOn` comes first. */
 export function draftPlan(
   parts: PlanningParts,
   cluster: Cluster,
-  action: string,
-  target: string,
+  { action, target, command, leftOut, told = [] }: Wish,
   runs: readonly RunRecord[],
-  restsOn: readonly Condition[] = [],
+  restsOn: readonly Condition[],
 ): Promise<Drafted> {
   return parts.engineOf(cluster).open(async (engine): Promise<Drafted> => {
     const recovery = engine.recoveries.find((one) => one.action === action);
@@ -49,9 +65,13 @@ export function draftPlan(
     if (changed !== null) return { objections: [changed] };
     const objections = objectionsTo(recovery, snapshot, target);
     if (objections.length > 0) return { objections };
-    const made = recovery.plan(snapshot, target);
-    const { steps, warnings, assumptions, goal, watchMs = 0, risk = recovery.risk } = made;
-    if (made.objections !== undefined && made.objections.length > 0) return { objections: made.objections };
+    const made = afterFence(recovery.plan(snapshot, target), recovery, engine.recoveries, runs, target);
+    const { warnings, assumptions, goal, watchMs = 0, risk = recovery.risk } = made;
+    const left = made.steps.filter(({ turnOf }) => turnOf === undefined || !leftOut.includes(turnOf));
+    const steps = command === "" ? left : withCommand(left, command);
+    if (steps.length === 0 && left.length > 0) return { objections: [sentence("recovery/no-place-for-command")] };
+    const late = [...(made.objections ?? []), ...rebootObjections(steps, command, parts.serversOn)];
+    if (late.length > 0) return { objections: late };
     if (steps.length === 0) return { objections: [sentence("recovery/nothing-to-do")] };
     const unfounded = lookFrom(engine, snapshot).missing(assumptions);
     if (unfounded !== null) return { objections: [unfounded] };
@@ -61,13 +81,51 @@ export function draftPlan(
       target,
       risk,
       undoes: null,
-      warnings: often >= runsADay ? [sentence("recovery/often", { count: often, target }), ...warnings] : [...warnings],
+      warnings: [
+        ...(often >= runsADay ? [sentence("recovery/often", { count: often, target })] : []),
+        ...(command === "" ? [] : commandWarnings(steps)),
+        ...told,
+        ...warnings,
+      ],
+      // Who goes on does to the rest what was done to the others.
+      command: takesCommand(left) && leftOut.length === 0 ? command : null,
+      ...(steps.some(({ turnOf }) => turnOf !== undefined) && { rolling: { leftOut: [...leftOut], command } }),
       assumptions: [...assumptions],
       goal: [...goal],
       watchMs,
       confirmation: confirmationOf(risk, often, cluster, action, target),
     });
   });
+}
+
+/** To start one that was fenced throws away what it alone has. No reading shows that, and the journal does. */
+function afterFence<S>(
+  made: PlannedSteps,
+  recovery: RecoveryAction<S>,
+  all: readonly RecoveryAction<S>[],
+  runs: readonly RunRecord[],
+  member: string,
+): PlannedSteps {
+  const fences = all.filter(({ byItself }) => byItself?.kind === "fence").map(({ action }) => action);
+  const at = recovery.byItself?.kind === "start" ? fencedAt(runs, fences, member) : null;
+  return at === null
+    ? made
+    : { ...made, risk: "R3", warnings: [sentence("recovery/warning.fenced", { member, at }), ...made.warnings] };
+}
+
+/** Pure. What is left of rolling work, or why nothing is. Other recoveries may lie between: what stopped it had to be mended first. */
+export function restOf(run: RunRecord, runs: readonly RunRecord[]): Wish | Sentence {
+  const { action, target, rolling } = run;
+  const turns = turnsLeftBy(run);
+  if (turns === null || rolling === undefined) return sentence("recovery/no-rest");
+  const later = runs.slice(runs.findIndex(({ runId }) => runId === run.runId) + 1);
+  if (later.some((one) => one.action === action && one.steps.some(wasSent))) return sentence("recovery/rest-overtaken");
+  const again = run.steps
+    .filter((one) => isOwnCommand(one.step) && wasSent(one) && turns.left.includes(one.step.turnOf ?? ""))
+    .slice(0, 1)
+    .map(({ step: { node } }) => sentence("recovery/warning.command-again", { node }));
+  const told = [...again, sentence("recovery/warning.left-out", { members: turns.done.join(", ") })];
+  return { action, target, command: rolling.command, leftOut: turns.done, told };
 }
 
 /** Plans to take back what a run left, from the run's own record and fresh readings. */
@@ -107,6 +165,7 @@ export async function draftUndo(
     target,
     risk,
     undoes: run.runId,
+    command: null,
     warnings: unread === null ? [] : [unread, sentence("recovery/undo-attested")],
     assumptions: needed,
     goal: run.origin,
@@ -115,10 +174,7 @@ export async function draftUndo(
   });
 }
 
-type Framed = Pick<
-  Plan,
-  "action" | "target" | "risk" | "undoes" | "warnings" | "assumptions" | "goal" | "watchMs" | "confirmation"
->;
+type Framed = Omit<Plan, "planId" | "clusterId" | "steps" | "fingerprint" | "madeAt" | "expiresAt">;
 
 async function planned(
   parts: PlanningParts,
@@ -170,6 +226,8 @@ async function showStep(parts: PlanningParts, cluster: Cluster, step: Step): Pro
     changes: step.changes,
     undo: await showUndo(parts, cluster, step),
     withinMs: step.withinMs ?? null,
+    ...(step.turnOf !== undefined && { turnOf: step.turnOf }),
+    ...(step.reboots && { reboots: true }),
   };
 }
 

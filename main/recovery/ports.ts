@@ -50,11 +50,11 @@ export interface Performer {
    * What became of a command sent under `id`, as its node tells within `withinMs`; sends nothing that changes the cluster. Not for calls
    * to a service: the node would tell that it never had one.
    */
-  recall(id: string, step: Pick<SentStep, "node" | "reachedAs">, withinMs: number): Promise<Performed>;
+  recall(id: string, step: Pick<SentStep, "node" | "reachedAs" | "reboots">, withinMs: number): Promise<Performed>;
 }
 
 /** What was approved of a step that is of matter to who sends it. */
-export type SentStep = Pick<PlanStep, "node" | "reachedAs" | "shown" | "deadlineMs">;
+export type SentStep = Pick<PlanStep, "node" | "reachedAs" | "shown" | "deadlineMs" | "reboots">;
 
 /** Who changes a cluster, for the person who is refused meanwhile. */
 export interface LeaseHolder {
@@ -97,6 +97,8 @@ export interface Lease {
    * renewed last.
    */
   confirm(lookBegunAt: number, isAskedAnew?: boolean): Promise<Sentence | "again" | null>;
+  /** The run itself has rebooted this host, which ended the lease there: it is taken like one that the run never had. */
+  forget(node: string): void;
   /** Gives the hosts back, but those where something of the run may still go on: there it ends by itself. */
   release(stillAtWork: readonly string[]): Promise<void>;
 }

@@ -1,12 +1,22 @@
 import type { Cluster } from "../../contract/inventory";
-import type { Act, PlanAnswer, RunRecord, RunStep } from "../../contract/recovery";
+import type { Act, Plan, PlanAnswer, RunRecord, RunStep } from "../../contract/recovery";
 import { sentence, type Sentence, type Code } from "../../contract/sentence";
 import type { Condition } from "../engine/engine";
 import { executeRun, moved, takeBackLeft, type ExecutionParts, type LiveRun, type Work } from "./execute-run";
 import type { Journal } from "./journal";
-import { differenceOf, draftPlan, draftUndo, type Draft, type Drafted, type PlanningParts } from "./planning";
+import {
+  differenceOf,
+  draftPlan,
+  draftUndo,
+  restOf,
+  runsADay,
+  type Draft,
+  type Drafted,
+  type PlanningParts,
+  type Wish,
+} from "./planning";
 import type { Lease, LeaseHolder, Leases } from "./ports";
-import { byHandOf, leftMidway, restingOf, stepsToUndo, undoObstacle } from "./guards";
+import { byHandOf, leftMidway, recentOn, restingOf, stepsToUndo, undoObstacle } from "./guards";
 import { RecoveryError } from "./recovery-error";
 import { isUnsettled, unsentSkipped, waiting, wasSent } from "./run-state";
 import { interrupted, settled } from "./settle";
@@ -29,15 +39,28 @@ export interface RunnerParts extends PlanningParts, ExecutionParts {
 }
 
 export interface Runner {
-  plan(cluster: Cluster, action: string, target: string): Promise<PlanAnswer>;
+  /** `command`: a person's own, run on each host while its server is stopped. */
+  plan(cluster: Cluster, action: string, target: string, command?: string): Promise<PlanAnswer>;
+  /** A plan for the members that a run left without their turn. */
+  planRest(runId: string): Promise<PlanAnswer>;
   /** A plan that takes back what a run left. */
   planUndo(runId: string): Promise<PlanAnswer>;
   /** Resolves once the run has begun; how it goes on is announced. Throws RecoveryError when it was not begun. */
   approve(planId: string, fingerprint: string, typed: string, reason: string): Promise<RunRecord>;
+  /** The same for a plan that a person allowed to start by itself. One that is R3, or that ran too often lately, only a person may approve. */
+  approveByItself(plan: Plan, reason: string, mayStillBegin: () => boolean): Promise<RunRecord>;
+  /** Why only a person may approve a plan; null where it may begin by itself. */
+  whyNotByItself(plan: Plan): Sentence | null;
+  /** The run once nothing more is sent of it, and its hosts are given back. */
+  ended(runId: string): Promise<RunRecord>;
+  /** Until the runs that have ended have given their hosts back, seconds at most: else other desktops are kept out for a minute. */
+  givenBack(): Promise<void>;
   /** Nothing further is sent; the step under way is judged as usual. */
   stop(runId: string): RunRecord;
   /** Settles a run in doubt by what fresh readings show, and by nothing else. */
   resolve(runId: string): Promise<RunRecord>;
+  /** As `resolve`, where no person asked: a host of the cluster answers again. Nothing happens where no run of it is in doubt. */
+  hostIsBack(clusterId: string): Promise<void>;
   acknowledge(runId: string, note: string): RunRecord;
   /** The last word on each run of a cluster, oldest first. */
   runs(clusterId: string): readonly RunRecord[];
@@ -57,6 +80,17 @@ export interface Runner {
 }
 
 const keptPlans = 50;
+const giveBackMs = 4_000;
+/** A host is back before its services are. */
+const settleAfterMs = [0, 5_000, 15_000, 60_000];
+
+/** What the person, or who stands in for one, read and typed. */
+interface Confirmed {
+  readonly fingerprint: string;
+  readonly typed: string;
+}
+
+type Approval = Pick<RunRecord, "reason" | "isAutomatic">;
 
 interface Kept {
   readonly draft: Draft;
@@ -67,7 +101,9 @@ interface Kept {
 export function createRunner(parts: RunnerParts): Runner {
   const plans = new Map<string, Kept>();
   const underWay = new Map<string, { stopAsked: boolean }>();
+  const carried = new Map<string, Promise<void>>();
   const beginning = new Set<string>();
+  const settling = new Set<string>();
   /** Runs that have their hosts, or are about to. */
   const holding = new Set<string>();
   const { journal } = parts;
@@ -111,7 +147,23 @@ export function createRunner(parts: RunnerParts): Runner {
     return { state: "planned", plan: drafted.draft.plan };
   }
 
-  async function approve(planId: string, fingerprint: string, typed: string, reason: string): Promise<RunRecord> {
+  async function plan(cluster: Cluster, wish: Wish): Promise<PlanAnswer> {
+    const { clusterId } = cluster;
+    mayAct(clusterId);
+    const [rival, answer] = await Promise.all([
+      parts.leases.rival(cluster, holderOf(cluster, "", wish.action), isOver),
+      keep((restsOn) => draftPlan(parts, clusterNow(cluster), wish, rawRunsOf(clusterId), restsOn)),
+    ]);
+    // Whoever is at work now is why the cluster looks as it does.
+    return rival === null ? answer : { state: "refused", objections: [rival] };
+  }
+
+  async function approve(
+    planId: string,
+    { fingerprint, typed }: Confirmed,
+    by: Approval,
+    mayStillBegin = (): boolean => true,
+  ): Promise<RunRecord> {
     const kept = plans.get(planId);
     if (kept === undefined) throw new RecoveryError("not-found", sentence("recovery/plan-gone"));
     const { plan, cluster } = kept.draft;
@@ -129,11 +181,13 @@ export function createRunner(parts: RunnerParts): Runner {
     holding.add(runId);
     try {
       // First of all, so that what is read and judged now cannot be changed by another desktop before the first step.
-      lease = await leaseFor(kept.draft, runId, reason);
+      lease = await leaseFor(kept.draft, runId, by);
       const [fresh] = await Promise.all([freshDraft(kept), refuseUnrecorded(parts, kept.draft)]);
       mayAct(clusterId);
+      // Asked last of all: what came before took seconds.
+      if (!mayStillBegin()) throw new RecoveryError("refused", sentence("recovery/no-longer-wanted"));
       const run =
-        plan.undoes === null ? begun(fresh, runId, lease, reason) : beginUndo(fresh, plan.undoes, lease, reason);
+        plan.undoes === null ? begun(fresh, runId, lease, by) : beginUndo(fresh, plan.undoes, lease, by.reason);
       start(fresh, run, lease, plan.undoes !== null);
       return run;
     } catch (error) {
@@ -142,6 +196,11 @@ export function createRunner(parts: RunnerParts): Runner {
       await lease?.release([]);
       throw error;
     }
+  }
+
+  function whyNotByItself({ clusterId, action, target, risk }: Plan): Sentence | null {
+    const often = recentOn(rawRunsOf(clusterId), action, target, parts.clock.nowMs()).length;
+    return risk === "R3" || often >= runsADay ? sentence("recovery/for-a-person", { action, target }) : null;
   }
 
   function holderOf({ name }: Cluster, runId: string, action: string): LeaseHolder {
@@ -154,7 +213,7 @@ export function createRunner(parts: RunnerParts): Runner {
   }
 
   /** Throws RecoveryError where another desktop has the cluster; that a run was asked for and refused for it stays in the journal. */
-  async function leaseFor({ plan, cluster }: Draft, runId: string, reason: string): Promise<Lease> {
+  async function leaseFor({ plan, cluster }: Draft, runId: string, by: Approval): Promise<Lease> {
     const needed = plan.steps.map(({ node }) => node);
     // What a run left behind is no rival of its own undo.
     const isLeft = (other: string): boolean => other === runId || isOver(other);
@@ -162,17 +221,17 @@ export function createRunner(parts: RunnerParts): Runner {
     if (!("refused" in taken)) return taken;
     const verdict = taken.refused;
     if (plan.undoes === null) {
-      const run = recordOf({ plan, cluster }, runId, reason);
+      const run = recordOf({ plan, cluster }, runId, by);
       write({ ...run, state: "refused", steps: unsentSkipped(run.steps), endedAt: parts.clock.nowMs(), verdict });
     }
     throw new RecoveryError("refused", verdict);
   }
 
-  function begun(draft: Draft, runId: string, { reach, id }: Lease, reason: string): RunRecord {
-    return write({ ...recordOf(draft, runId, reason), lease: reach, leaseId: id });
+  function begun(draft: Draft, runId: string, { reach, id }: Lease, by: Approval): RunRecord {
+    return write({ ...recordOf(draft, runId, by), lease: reach, leaseId: id });
   }
 
-  function recordOf({ plan, cluster }: Pick<Draft, "plan" | "cluster">, runId: string, reason: string): RunRecord {
+  function recordOf({ plan, cluster }: Pick<Draft, "plan" | "cluster">, runId: string, by: Approval): RunRecord {
     return {
       runId,
       clusterId: cluster.clusterId,
@@ -182,16 +241,18 @@ export function createRunner(parts: RunnerParts): Runner {
       risk: plan.risk,
       state: "approved",
       fingerprint: plan.fingerprint,
-      operator: parts.operator,
-      reason,
+      // Who acted, and on whose word.
+      operator: by.isAutomatic === true ? `Evenkeel (${parts.operator})` : parts.operator,
+      ...by,
       approvedAt: parts.clock.nowMs(),
       endedAt: null,
       lease: null,
       leaseId: null,
       origin: plan.assumptions,
       goal: plan.goal,
+      ...(plan.rolling !== undefined && { rolling: plan.rolling }),
       steps: plan.steps.map((step) => ({ ...waiting, step, undoes: null })),
-      acts: [act("approved", reason, plan.fingerprint)],
+      acts: [act("approved", by.reason, plan.fingerprint)],
       verdict: null,
       wayBackEndedBy: null,
       undoObstacle: null,
@@ -233,7 +294,11 @@ export function createRunner(parts: RunnerParts): Runner {
       verifyWithinMs,
       wayBack: null,
     };
-    void carryOut(run, lease, (live) => executeRun(parts, live, work));
+    const carrying = carryOut(run, lease, (live) => executeRun(parts, live, work));
+    carried.set(
+      run.runId,
+      carrying.finally(() => carried.delete(run.runId)),
+    );
   }
 
   /** `work` never throws. */
@@ -318,15 +383,11 @@ export function createRunner(parts: RunnerParts): Runner {
   }
 
   return {
-    plan: async (cluster, action, target) => {
-      mayAct(cluster.clusterId);
-      const { clusterId } = cluster;
-      const [rival, answer] = await Promise.all([
-        parts.leases.rival(cluster, holderOf(cluster, "", action), isOver),
-        keep((restsOn) => draftPlan(parts, clusterNow(cluster), action, target, rawRunsOf(clusterId), restsOn)),
-      ]);
-      // Whoever is at work now is why the cluster looks as it does.
-      return rival === null ? answer : { state: "refused", objections: [rival] };
+    plan: (cluster, action, target, command = "") => plan(cluster, { action, target, command, leftOut: [] }),
+    planRest: async (runId) => {
+      const run = runNamed(runId);
+      const rest = restOf(run, rawRunsOf(run.clusterId));
+      return "code" in rest ? { state: "refused", objections: [rest] } : plan(clusterOfRun(run), rest);
     },
     planUndo: async (runId) => {
       const { clusterId } = clusterOfRun(runNamed(runId));
@@ -335,7 +396,23 @@ export function createRunner(parts: RunnerParts): Runner {
         draftUndo(parts, clusterOfRun(runNamed(runId)), runNamed(runId), rawRunsOf(clusterId), restsOn),
       );
     },
-    approve,
+    approve: (planId, fingerprint, typed, reason) => approve(planId, { fingerprint, typed }, { reason }),
+    whyNotByItself,
+    approveByItself: (plan, reason, mayStillBegin) => {
+      const why = whyNotByItself(plan);
+      if (why !== null) return Promise.reject(new RecoveryError("refused", why));
+      const { planId, fingerprint, confirmation } = plan;
+      const typed = confirmation.kind === "type" ? confirmation.text : "";
+      return approve(planId, { fingerprint, typed }, { reason, isAutomatic: true }, mayStillBegin);
+    },
+    ended: async (runId) => {
+      await carried.get(runId);
+      return presented(runNamed(runId));
+    },
+    givenBack: async () => {
+      const ending = [...carried].filter(([runId]) => runNamed(runId).endedAt !== null).map(([, one]) => one);
+      if (ending.length > 0) await Promise.race([Promise.all(ending), parts.pause(giveBackMs)]);
+    },
     stop: (runId) => {
       const run = runNamed(runId);
       const asked = underWay.get(runId);
@@ -347,6 +424,19 @@ export function createRunner(parts: RunnerParts): Runner {
       return write({ ...run, acts: [...run.acts, act("stop-asked", "")] });
     },
     resolve: (runId) => resolve(runId, [act("settle-asked", "")]),
+    hostIsBack: async (clusterId) => {
+      if (barred !== null || settling.has(clusterId)) return;
+      settling.add(clusterId);
+      try {
+        for (const pauseMs of settleAfterMs) {
+          if (pauseMs > 0) await parts.pause(pauseMs);
+          const run = openRun(clusterId);
+          if (run === null || !isUnsettled(await resolve(run.runId, []))) return;
+        }
+      } finally {
+        settling.delete(clusterId);
+      }
+    },
     acknowledge: (runId, note) => {
       const run = runNamed(runId);
       if (barred !== null) throw new RecoveryError("refused", barred);

@@ -5,6 +5,7 @@ import { sentence, type Sentence } from "../../contract/sentence";
 import { endOfWayBack, stateTakenBack, stepsToUndo } from "./guards";
 import { lookAt, type Look } from "./look";
 import { cleaned, moved, type ExecutionParts } from "./execute-run";
+import { isOwnCommand } from "./own-command";
 import type { Performed } from "./ports";
 import { abandonedState, isOpen, isUndoing, unsentSkipped, wasSent } from "./run-state";
 
@@ -39,7 +40,7 @@ export async function settled(parts: ExecutionParts, cluster: Cluster, run: RunR
   const first = await lookAt(parts, cluster);
   await parts.pause(parts.lookEveryMs);
   const second = await lookAt(parts, cluster);
-  const change = settledBy(run, steps, judgedBy(run, first), judgedBy(run, second));
+  const change = settledBy(run, steps, judgedBy(run, steps, first), judgedBy(run, steps, second));
   const now = { ...run, ...change };
   return { ...change, wayBackEndedBy: run.wayBackEndedBy ?? endOfWayBack(now, first) ?? endOfWayBack(now, second) };
 }
@@ -126,10 +127,17 @@ interface Judged {
   readonly missing: Sentence;
 }
 
-function judgedBy(run: RunRecord, look: Look): Judged {
+function judgedBy(run: RunRecord, steps: readonly Recalled[], look: Look): Judged {
   const missing = look.missing(isUndoing(run) ? run.origin : run.goal);
-  const open = run.steps.filter(isInDoubt);
-  const unseen = open.map(({ step }) => look.missing(step.postconditions)).find((reason) => reason !== null) ?? null;
+  const open = steps.filter(({ asTold }) => isInDoubt(asTold));
+  const unseen =
+    open
+      .map(({ asTold: { step }, told }) => {
+        if (!isOwnCommand(step)) return look.missing(step.postconditions);
+        // No look shows what a person's own command did: only its node tells.
+        return told?.kind === "answered" ? told.problem : sentence("recovery/not-verified");
+      })
+      .find((reason) => reason !== null) ?? null;
   return {
     isGoalSeen: missing === null,
     isEffectSeen: open.length > 0 && unseen === null,

@@ -4,26 +4,25 @@ import type { FactTable, WitnessTable } from "../../contract/consistency";
 import type { Figure } from "../../contract/figure";
 import { figureTables } from "../../contract/figure-table";
 import { formatUnit } from "../../contract/format";
-import { explainedBy, worstFirst, saidOf } from "../../contract/findings";
+import { chainUnder, worstFirst } from "../../contract/findings";
 import type { Finding, Level, NamedFigure } from "../../contract/health";
 import type { RunRecord } from "../../contract/recovery";
 import type { Report } from "../../contract/report";
-import { say, wordsOf } from "../../contract/say";
-import { sentence, type Catalogue, type Sentence } from "../../contract/sentence";
-import { visible } from "../../contract/visible";
-import { frontOf, type Front, type Row } from "./front";
-import { reportStyle } from "./style";
-
-const marks: Readonly<Record<Level, string>> = { ok: "✔", watch: "◔", degraded: "▲", critical: "✖", unknown: "?" };
+import { sentence, type Catalogue } from "../../contract/sentence";
+import { frontOf } from "./front";
+import { frontAsHtml, restAsHtml } from "./front-as-html";
+import { documentOf, escape, marks, pageOf, type Page } from "./html-page";
 
 /** The report for people: one file, printable, that fetches nothing and runs nothing. On paper nothing can be opened, so all of it is. */
 export function reportAsHtml(report: Report, catalogue: Catalogue, isOnPaper = false): string {
   const page = pageOf(report, catalogue);
+  const front = frontOf(report, catalogue);
   const { assessment } = report;
   const digest = createHash("sha256").update(JSON.stringify(report)).digest("hex");
   const title = `${assessment.name} · ${page.word("report/title")}`;
   const parts = [
-    header(page, frontOf(report, catalogue)),
+    frontAsHtml(page, front),
+    restAsHtml(page, front),
     section(
       page,
       "report/findings",
@@ -65,89 +64,8 @@ export function reportAsHtml(report: Report, catalogue: Catalogue, isOnPaper = f
     section(page, "report/evidence", evidence(page, isOnPaper)),
     section(page, "report/limits", note(page, "report/limits-text")),
   ];
-  return `<!doctype html>
-<html lang="${report.language}"><head><meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>${escape(title)}</title><style>${reportStyle}</style></head><body>
-${parts.join("\n")}
-<footer>${page.said(sentence("report/journal", { head: report.journalHead }))}<br>Evenkeel ${escape(report.appVersion)} · SHA-256 ${digest}</footer>
-</body></html>
-`;
-}
-
-interface Page {
-  readonly report: Report;
-  readonly word: (code: string) => string;
-  readonly said: (sentence: Sentence) => string;
-  readonly figure: (figure: Figure) => string;
-  /** Empty where there is nothing of the kind to say. */
-  readonly finding: (finding: Finding, part?: "title" | "meaning" | "remedy") => string;
-}
-
-function pageOf(report: Report, catalogue: Catalogue): Page {
-  const said = (one: Sentence): string => escape(say(catalogue, report.language, one));
-  const has = (code: string): boolean => wordsOf(catalogue, code) !== undefined;
-  return {
-    report,
-    said,
-    finding: (finding, part) => {
-      const one = saidOf(finding, has, part);
-      return has(one.code) ? said(one) : "";
-    },
-    word: (code) => said({ code, facts: {} }),
-    figure: (figure) => {
-      if (figure.state === "missing") return `<span class="missing">${said(figure.reason)}</span>`;
-      if (figure.state === "none") return `<span class="small">${said(figure.reason)}</span>`;
-      const text =
-        typeof figure.value === "string"
-          ? (wordsOf(catalogue, figure.value) ?? figure.value)
-          : formatUnit(figure.value, figure.unit, report.language);
-      return escape(text);
-    },
-  };
-}
-
-/** Everything a host said is text: no character of it may become markup or hide. */
-function escape(text: string): string {
-  return visible(text).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
-}
-
-/** The first page: how it was, what happened, what was done, and how it is now. */
-function header(page: Page, front: Front): string {
-  const { assessment, coverage, generatedAt, isStale, levelNow, operator, language } = page.report;
-  const when = formatUnit(generatedAt, "instant", language);
-  const seen = formatUnit(assessment.takenAt, "instant", language);
-  const age = formatUnit(generatedAt - assessment.takenAt, "duration", language);
-  const stale = isStale ? `<p class="missing">${page.said(sentence("report/stale", { age }))}</p>` : "";
-  const silent =
-    coverage.notObserved.length === 0
-      ? ""
-      : `<p class="missing">${page.said(sentence("report/not-observed", { nodes: coverage.notObserved.join(", ") }))}</p>`;
-  const worst = worstFirst(assessment.findings).slice(0, 3);
-  const verdict = (of: Level, said: string): string => `<p class="verdict ${of}"><span>${marks[of]}</span> ${said}</p>`;
-  // A level that is only the worst of what could be told must not be read without what could not.
-  const doubts = sentence("assess/unknowns", { count: assessment.unknowns });
-  const unknowns = assessment.unknowns === 0 ? "" : ` ${verdict("unknown", page.said(doubts))}`;
-  return `<header><p class="kind">${page.word("report/title")}</p><h1>${escape(assessment.name)}</h1>
-<p>${escape(front.period)}</p><p class="answer ${front.level}"><span>${marks[front.level]}</span> ${escape(front.answer)}</p>
-${front.notes.map((one) => `<p>${escape(one)}</p>`).join("")}${happened(page, "report/happened", front.incidents)}${happened(page, "report/others", front.others)}${changed(front)}
-<h2>${page.word("report/now")}</h2>${verdict(levelNow, page.word(`report/level.${levelNow}`))}${unknowns}
-<ul>${worst.map((one) => `<li>${page.finding(one)}</li>`).join("")}</ul>
-<p>${page.said(sentence("report/made", { when, operator, seen, observed: coverage.observed, expected: coverage.expected }))}</p>${stale}${silent}</header>`;
-}
-
-function changed({ changes }: Front): string {
-  if (changes === null) return "";
-  return `<h2>${escape(changes.title)}</h2><ul>${changes.lines.map((one) => `<li>${escape(one)}</li>`).join("")}</ul>`;
-}
-
-function happened(page: Page, code: string, rows: readonly Row[]): string {
-  if (rows.length === 0) return "";
-  const cells = rows.map(
-    ({ level, since, length, what, more }) =>
-      `<tr><th>${marks[level]} ${escape(since)}</th><td>${escape(length)}</td><td><b>${escape(what)}</b>${more.map((one) => `<br>${escape(one)}`).join("")}</td></tr>`,
-  );
-  return `<h2>${page.word(code)}</h2><table><tbody>${cells.join("")}</tbody></table>`;
+  const footer = `<footer>${page.said(sentence("report/journal", { head: report.journalHead }))}<br>Evenkeel ${escape(report.appVersion)} · SHA-256 ${digest}</footer>`;
+  return documentOf(report.language, title, [...parts, footer].join("\n"));
 }
 
 function section(page: Page, code: string, body: string): string {
@@ -169,7 +87,7 @@ function runs(page: Page): string {
 function finding(page: Page, one: Finding): string {
   const since = formatUnit(one.firstSeenAt, "instant", page.report.language);
   const reason = one.reason === undefined ? "" : `<p class="missing">${page.said(one.reason)}</p>`;
-  const explained = explainedBy(one, page.report.assessment.findings).map((other) => `<li>${page.finding(other)}</li>`);
+  const explained = chainUnder(one, page.report.assessment.findings).map((other) => `<li>${page.finding(other)}</li>`);
   const folded =
     explained.length === 0 ? "" : `<p class="small">${page.word("report/explained")}</p><ul>${explained.join("")}</ul>`;
   return `<article class="${one.level}"><h3>${marks[one.level]} ${page.finding(one)}</h3>${reason}
@@ -190,8 +108,8 @@ function tolerances(page: Page): string {
 
 function ifGone({ report, said, word }: Page): string {
   const rows = report.assessment.ifGone.map(
-    ({ member, level, outcome }) =>
-      `<tr><th>${escape(member)}</th><td class="${level === "critical" ? "critical" : ""}">${said(outcome)}</td></tr>`,
+    ({ member, level, outcome, notes = [] }) =>
+      `<tr><th>${escape(member)}</th><td class="${level === "critical" ? "critical" : ""}">${[outcome, ...notes].map((one) => said(one)).join("<br>")}</td></tr>`,
   );
   return rows.length === 0 ? "" : `<h3>${word("report/if-gone")}</h3><table><tbody>${rows.join("")}</tbody></table>`;
 }

@@ -1,11 +1,15 @@
 import type { Report } from "../../contract/report";
-import type { Catalogue } from "../../contract/sentence";
+import type { Catalogue, Code } from "../../contract/sentence";
 import { visible } from "../../contract/visible";
 import { frontOf, type Row } from "./front";
 
 /** The first page as Markdown, for a ticket, a wiki or a chat. */
 export function reportAsMarkdown(report: Report, catalogue: Catalogue): string {
-  const { period, answer, notes, incidents, others, changes, now } = frontOf(report, catalogue);
+  const { period, answer, notes, incidents, between, others, changes, now, risks, decisions } = frontOf(
+    report,
+    catalogue,
+  );
+  const head = (code: Code): string => `## ${text(catalogue[code] ?? "")}`;
   const row = ({ since, length, what, more }: Row): string =>
     [`- **${text(since)}**, ${text(length)}: ${text(what)}`, ...more.map((one) => `  - ${text(one)}`)].join("\n");
   return `${[
@@ -14,13 +18,20 @@ export function reportAsMarkdown(report: Report, catalogue: Catalogue): string {
     `**${text(answer)}** ${text(now)}`,
     ...notes.map(text),
     ...(incidents.length === 0 ? [] : [incidents.map(row).join("\n")]),
-    ...(others.length === 0 ? [] : [`## ${text(catalogue["report/others"] ?? "")}`, others.map(row).join("\n")]),
+    ...(between.length === 0 ? [] : [head("report/between"), between.map(({ what }) => `- ${text(what)}`).join("\n")]),
+    head("report/risks"),
+    risks.map((one) => `- ${text(one)}`).join("\n"),
+    head("report/decide"),
+    decisions.length === 0
+      ? text(catalogue["report/decide-nothing"] ?? "")
+      : decisions.map(({ what, toDo }) => `- **${text(what)}** ${text(toDo)}`).join("\n"),
+    ...(others.length === 0 ? [] : [head("report/others"), others.map(row).join("\n")]),
     ...(changes === null ? [] : [`## ${text(changes.title)}`, changes.lines.map((one) => `- ${text(one)}`).join("\n")]),
   ].join("\n\n")}\n`;
 }
 
 /** What a host calls itself is no markup, and ends no line. */
-function text(said: string): string {
+export function text(said: string): string {
   return visible(said)
     .replaceAll("\n", " ")
     .replace(/[\\`*_[\]<>#|~]/g, (character) => `\\${character}`);

@@ -2,6 +2,7 @@ import type { Assessment } from "../../contract/assessment";
 import type { EvidenceDetail } from "../../contract/figure";
 import type { Cluster } from "../../contract/inventory";
 import { isStale, levelNow } from "../../contract/level";
+import type { Mute } from "../../contract/mutes";
 import type { Past } from "../../contract/past";
 import { periodOf } from "../../contract/period";
 import type { RunRecord } from "../../contract/recovery";
@@ -15,6 +16,8 @@ export interface ReportParts {
   /** Of the time the report is about. */
   readonly past: Past;
   readonly changes: Report["changes"];
+  /** Of the same time. */
+  readonly mutes: readonly Mute[];
   readonly runs: readonly RunRecord[];
   readonly journalHead: string;
   readonly journalProblem: Sentence | null;
@@ -39,15 +42,26 @@ export function buildReport(parts: ReportParts): Report {
     assessment: redactAll(parts.assessment),
     levelNow: levelNow(parts.assessment, parts.generatedAt),
     isStale: isStale(parts.assessment, parts.generatedAt),
-    period: redactAll(periodOf(parts.past, parts.runs)),
+    period: redactAll(periodOf(withoutEvidence(parts.past), parts.runs)),
     pastProblem: parts.past.problem ?? missing(parts.past),
     changes: parts.changes === null ? null : redactAll(parts.changes),
+    mutes: redactAll([...parts.mutes]),
     runs: redactAll([...parts.runs]),
     journalHead: parts.journalHead,
     journalProblem: parts.journalProblem,
     evidence: redactAll([...parts.evidence]),
     coverage: { expected: nodes.length, observed: nodes.length - silent.length, notObserved: silent },
   };
+}
+
+/** The answers in a report are those of now, and have the same ids as those of a past finding. */
+function withoutEvidence(past: Past): Past {
+  const episodes = past.episodes.map((one) =>
+    one.told.kind === "finding"
+      ? { ...one, told: { ...one.told, finding: { ...one.told.finding, evidence: [] } } }
+      : one,
+  );
+  return { ...past, episodes };
 }
 
 function missing({ missingBeforeMs }: Past): Sentence | null {

@@ -1,11 +1,10 @@
-import { saidOf } from "../../contract/findings";
-import { formatUnit } from "../../contract/format";
-import type { Finding, Level } from "../../contract/health";
+import type { Level } from "../../contract/health";
 import { isMostlyUnwatched, levelOfPeriod, type Incident, type Period } from "../../contract/period";
-import type { RunRecord } from "../../contract/recovery";
 import type { Report } from "../../contract/report";
-import { say, wordsOf } from "../../contract/say";
-import { sentence, type Catalogue, type Code, type Fact, type Sentence } from "../../contract/sentence";
+import { say } from "../../contract/say";
+import type { Catalogue, Code } from "../../contract/sentence";
+import { orDash, wordsFor, type FrontWords } from "./front-words";
+import { decisionsIn, risksIn, type ToDo } from "./outlook";
 
 /** What the first page says, in plain text: every format that people read is made of it. */
 export interface Front {
@@ -15,10 +14,15 @@ export interface Front {
   /** How much was watched, and what keeps the answer from being whole. */
   readonly notes: readonly string[];
   readonly incidents: readonly Row[];
+  /** Who took over and what people did outside of them. */
+  readonly between: readonly Pick<Row, "since" | "what">[];
   readonly others: readonly Row[];
   /** What is other than in the last report; null where there was none. */
   readonly changes: { readonly title: string; readonly lines: readonly string[] } | null;
   readonly now: string;
+  /** What may come next. */
+  readonly risks: readonly string[];
+  readonly decisions: readonly ToDo[];
 }
 
 export interface Row {
@@ -31,7 +35,7 @@ export interface Row {
 }
 
 const mostFollowed = 3;
-const mostOthers = 20;
+const mostMutes = 3;
 const mostGaps = 5;
 
 /** Pure. */
@@ -65,14 +69,24 @@ export function frontOf(report: Report, catalogue: Catalogue): Front {
               well: share(watchedMs - levelMs.critical - levelMs.unknown, watchedMs),
             }),
           ]),
+      ...recoveryTime(words, incidents),
       ...(levelMs.unknown > 0 ? [tell("report/untold", { length: length(levelMs.unknown) })] : []),
       ...(watchedMs === 0
         ? []
         : unwatched.map((one) => tell("report/unwatched", { from: one.fromMs, until: one.untilMs }))),
+      ...report.mutes.slice(0, mostMutes).map((one) =>
+        tell("report/muted", {
+          from: one.fromMs,
+          until: one.untilMs,
+          operator: one.operator,
+          reason: orDash(one.reason),
+        }),
+      ),
       ...(pastProblem === null ? [] : [say(catalogue, language, pastProblem)]),
     ],
     incidents: incidents.map((one) => incidentRow(words, one)),
-    others: period.others.slice(-mostOthers).map((one) => ({
+    between: deedsIn(words, period.between),
+    others: period.others.map((one) => ({
       level: one.finding.level,
       since: at(one.fromMs),
       length: ended(words, one),
@@ -81,6 +95,8 @@ export function frontOf(report: Report, catalogue: Catalogue): Front {
     })),
     changes: report.changes === null ? null : changesIn(words, report.changes),
     now: tell("report/now-is", { level: `report/level.${report.levelNow}` }),
+    risks: risksIn(words, report),
+    decisions: decisionsIn(words, report),
   };
 }
 
@@ -104,38 +120,33 @@ function unknownAnswer(period: Period): Code {
   return isMostlyUnwatched(period) ? "report/answer.partly" : "report/answer.unknown";
 }
 
-interface FrontWords {
-  readonly said: (one: Sentence) => string;
-  readonly tell: (code: Code, facts?: Readonly<Record<string, Fact>>) => string;
-  readonly finding: (finding: Finding) => string;
-  readonly act: (run: RunRecord) => string;
-  readonly at: (atMs: number) => string;
-  readonly length: (lengthMs: number) => string;
+/** How long it took until all was well, of the incidents whose end was seen. */
+function recoveryTime({ tell, length }: FrontWords, incidents: readonly Incident[]): readonly string[] {
+  const over = incidents.filter(({ end }) => end === "over").map(({ fromMs, untilMs }) => untilMs - fromMs);
+  if (over.length === 0) return [];
+  const mean = length(over.reduce((sum, one) => sum + one, 0) / over.length);
+  const told =
+    over.length === 1
+      ? tell("report/recovery-time", { mean })
+      : tell("report/recovery-times", { mean, most: length(Math.max(...over)) });
+  const open = incidents.length - over.length;
+  return [open === 0 ? told : `${told} ${tell("report/recovery-open", { count: open })}`];
 }
 
-function wordsFor({ language }: Report, catalogue: Catalogue): FrontWords {
-  const has = (code: string): boolean => wordsOf(catalogue, code) !== undefined;
-  const said = (one: Sentence): string => say(catalogue, language, one);
-  return {
-    said,
-    tell: (code, facts) => said(sentence(code, facts)),
-    finding: (finding) => said(saidOf(finding, has)),
-    act: ({ action, target }) =>
-      has(`${action}.on`)
-        ? said({ code: `${action}.on`, facts: { target } })
-        : `${said({ code: action, facts: {} })} → ${target}`,
-    at: (atMs) => formatUnit(atMs, "instant", language),
-    length: (lengthMs) => formatUnit(Math.max(1_000, lengthMs), "duration", language),
-  };
-}
-
-function incidentRow(words: FrontWords, incident: Incident): Row {
-  const { tell, at, finding, act } = words;
-  const { cause, consequences, takeovers, runs } = incident;
-  const told = [
-    ...takeovers.map(({ fromMs, member, role }) => ({
+function deedsIn(words: FrontWords, { takeovers, runs }: Period["between"]): Front["between"] {
+  const { tell, at, act } = words;
+  return [
+    ...takeovers.map(({ fromMs, member, role, before, unwatchedFromMs }) => ({
       atMs: fromMs,
-      text: tell("report/took-over", { when: fromMs, member, role }),
+      text:
+        unwatchedFromMs !== undefined
+          ? tell("report/took-over-unwatched", { from: unwatchedFromMs, until: fromMs, member, role })
+          : before === null
+            ? tell("report/took-over", { when: fromMs, member, role })
+            : tell("report/took-over-from", {
+                ...{ when: fromMs, member, role, before: before.member },
+                gap: words.length(before.gapMs),
+              }),
     })),
     ...runs.map((run) => ({
       atMs: run.approvedAt,
@@ -144,10 +155,17 @@ function incidentRow(words: FrontWords, incident: Incident): Row {
         operator: run.operator,
         act: act(run),
         state: `report/run.${run.state}`,
-        reason: run.reason === "" ? "—" : run.reason,
+        reason: orDash(run.reason),
       }),
     })),
-  ].sort((one, other) => one.atMs - other.atMs);
+  ]
+    .sort((one, other) => one.atMs - other.atMs)
+    .map(({ atMs, text }) => ({ since: at(atMs), what: text }));
+}
+
+function incidentRow(words: FrontWords, incident: Incident): Row {
+  const { tell, at, finding } = words;
+  const { cause, consequences, runs } = incident;
   return {
     level: "critical",
     since: at(incident.fromMs),
@@ -155,7 +173,7 @@ function incidentRow(words: FrontWords, incident: Incident): Row {
     what: cause === null ? tell("report/level.critical") : finding(cause),
     more: [
       ...[...new Set(consequences.map(finding))].slice(0, mostFollowed),
-      ...told.map(({ text }) => text),
+      ...deedsIn(words, incident).map(({ what }) => what),
       ...(runs.length === 0 ? [tell("report/nothing-done")] : []),
     ],
   };

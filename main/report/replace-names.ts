@@ -30,11 +30,11 @@ const ownWords = new Set([
 const messageCode = /^[a-z][a-z-]*\/[\w.-]+$/;
 
 /**
- * Pure. The report with other names for the cluster, its hosts, members, addresses and people, so that it can be shown to strangers; one name stands
+ * Pure. Reports with other names for clusters, their hosts, members, addresses and people, so that they can be shown to strangers; one name stands
  * for one thing throughout. What databases, topics, keys and statements are called stays: it is what a report is about.
  */
-export function withNamesReplaced(report: Report): Report {
-  const replaced = namesOf(report);
+export function withNamesReplaced(reports: readonly Report[]): Report[] {
+  const replaced = namesOf(reports);
   // The longest first: one name may be the beginning of another.
   const written = [...replaced.keys()]
     .sort((one, other) => other.length - one.length)
@@ -57,36 +57,31 @@ export function withNamesReplaced(report: Report): Report {
     if (typeof value !== "object" || value === null) return value;
     return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, walk(one, name)]));
   };
-  return walk(report, "") as Report;
+  return walk(reports, "") as Report[];
 }
 
-function namesOf({ cluster, operator, runs, changes }: Report): ReadonlyMap<string, string> {
+function namesOf(reports: readonly Report[]): ReadonlyMap<string, string> {
   const replaced = new Map<string, string>();
-  const add = (kind: string, names: readonly (string | undefined)[]): void => {
-    const fresh = [...new Set(names)].filter(
+  const add = (kind: string, namesIn: (report: Report) => readonly (string | undefined)[]): void => {
+    const fresh = [...new Set(reports.flatMap(namesIn))].filter(
       (name) => name !== undefined && name !== "" && !replaced.has(name) && !common.has(name) && isIP(name) === 0,
     );
     fresh.forEach((name, at) => replaced.set(name ?? "", `${kind}-${at + 1}`));
   };
-  add(
-    "host",
-    cluster.nodes.map(({ node }) => node),
+  add("host", ({ cluster }) => cluster.nodes.map(({ node }) => node));
+  add("member", ({ cluster, changes }) => [...cluster.members.map(({ member }) => member), ...(changes?.left ?? [])]);
+  // Who led may have left since.
+  add("former-member", ({ period }) =>
+    [...period.incidents, period.between]
+      .flatMap(({ takeovers }) => takeovers)
+      .flatMap(({ member, before }) => [member, before?.member]),
   );
-  add("member", [...cluster.members.map(({ member }) => member), ...(changes?.left ?? [])]);
-  add(
-    "hostname",
-    cluster.nodes.map(({ login }) => login.host),
-  );
+  add("former-host", ({ runs }) => runs.flatMap(({ steps }) => steps.map(({ step }) => step.node)));
+  add("hostname", ({ cluster }) => cluster.nodes.map(({ login }) => login.host));
   // Of `db1.prod.example.com` what others of its hosts have too.
-  add(
-    "domain",
-    cluster.nodes.map(({ login }) => /^[^.]+\.(.+\..+)$/.exec(login.host)?.[1]),
-  );
-  add("cluster", [cluster.name]);
-  add("operator", [operator, ...runs.map((run) => run.operator)]);
-  add(
-    "account",
-    cluster.nodes.map(({ login }) => login.user),
-  );
+  add("domain", ({ cluster }) => cluster.nodes.map(({ login }) => /^[^.]+\.(.+\..+)$/.exec(login.host)?.[1]));
+  add("cluster", ({ cluster }) => [cluster.name]);
+  add("operator", ({ operator, runs, mutes }) => [operator, ...[...runs, ...mutes].map((one) => one.operator)]);
+  add("account", ({ cluster }) => cluster.nodes.map(({ login }) => login.user));
   return replaced;
 }

@@ -13,5 +13,5 @@ article{border-left:4px solid #8796a5;padding:.1rem 0 .1rem .9rem;margin:.8rem 0
 .missing{color:#6b4a00;font-style:italic}:lang(zh-CN) .missing{font-style:normal}table+p.small{margin:.3rem 0 0}p.small+p.small{margin:.1rem 0}.small,footer{font-size:.78rem;color:#566575}
 pre{background:#f3f6f9;padding:.5rem .7rem;border-radius:.3rem;white-space:pre-wrap;overflow-wrap:anywhere;font-size:.78rem}
 meter{width:12rem;vertical-align:middle}details{margin:.25rem 0}footer{margin-top:3rem;border-top:1px solid #c9d2db;padding-top:.5rem}
-@media print{body{margin:0;max-width:none}h2,h3,thead{break-after:avoid}tr{break-inside:avoid}summary{break-after:avoid}}
+@media print{body{margin:0;max-width:none}header{break-after:page}h2,h3,thead{break-after:avoid}tr{break-inside:avoid}summary{break-after:avoid}}
 `;

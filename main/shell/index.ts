@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { app, dialog, Menu, powerMonitor, type BrowserWindow } from "electron";
+import { app, dialog, powerMonitor, type BrowserWindow } from "electron";
 import { version } from "../../package.json";
 import { commandIn } from "../cli/commands";
 import { runWithoutWindow } from "./command-line";
@@ -35,7 +35,6 @@ else app.quit();
 
 function start(): void {
   app.on("window-all-closed", () => app.quit());
-  Menu.setApplicationMenu(null);
   lockSession(join(output, "renderer"));
   const served = serve({
     corePath: join(output, "main", "core-process.cjs"),
@@ -57,7 +56,8 @@ function start(): void {
   powerMonitor.on("resume", () => served.power("resumed"));
   app.once("will-quit", (event) => {
     event.preventDefault();
-    void served.stop().finally(() => app.quit());
+    // Without a core it is over at once, and Electron ignores a quit that is asked for within this event.
+    void served.stop().finally(() => setImmediate(() => app.quit()));
   });
   window = createWindow(join(output, "preload", "index.cjs"), openWindowStore(app.getPath("userData")), origin);
   window.once("closed", () => (window = null));

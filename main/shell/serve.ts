@@ -1,9 +1,11 @@
 import { utilityProcess, ipcMain, type BrowserWindow, type IpcMainInvokeEvent, type UtilityProcess } from "electron";
 import { eventChannel, requestChannel } from "../../contract/channel-names";
-import type { EventName, EventPayload, Failure, RequestName } from "../../contract/channels";
+import type { EventName, EventPayload, Failure, Reply, RequestName } from "../../contract/channels";
+import type { Language } from "../../contract/sentence";
 import type { ShellActs, ShellAnswer, ToCore, ToShell } from "../core/link";
 import type { CoreParts } from "../core/port";
 import { keyStorageActs } from "./key-storage";
+import { showMenu } from "./menu";
 import { notify } from "./notify";
 import { printPdf } from "./print";
 import { createTray } from "./tray";
@@ -24,6 +26,9 @@ const firstRestartMs = 500;
 const longestRestartMs = 30_000;
 /** A person who quits waits this long at most. */
 const closeWithinMs = 5_000;
+
+/** On a desktop with much memory V8 lets a heap grow to four times what is alive before it collects. */
+const frugalHeap = "--js-flags=--heap-growing-percent=30";
 
 /** Passes requests of the view to the core and events back; the shell itself decides nothing but who may ask. */
 export function serve(parts: ServeParts): {
@@ -47,8 +52,23 @@ export function serve(parts: ServeParts): {
       ? failure("unavailable", "request/core-stopped", {})
       : failure("unavailable", "request/core-not-started", { problem: notStarted });
 
+  function askCore(name: RequestName, argument: unknown): Promise<unknown> {
+    if (core === null) return Promise.resolve(unavailable());
+    return new Promise((resolve) => {
+      nextId += 1;
+      waiting.set(nextId, resolve);
+      toCore({ kind: "request", id: nextId, name, argument });
+    });
+  }
+
+  const menuIn = (language: Language): void => showMenu(language, (item) => send("menu:chosen", { item }));
+  async function translateMenu(): Promise<void> {
+    const reply = (await askCore("preferences:read", undefined)) as Reply<"preferences:read">;
+    if (reply.ok) menuIn(reply.value.language);
+  }
+
   function start(): void {
-    const child = utilityProcess.fork(parts.corePath, [], { serviceName: "Evenkeel core" });
+    const child = utilityProcess.fork(parts.corePath, [], { serviceName: "Evenkeel core", execArgv: [frugalHeap] });
     core = child;
     child.on("message", (message: ToShell) => void hear(message));
     child.once("exit", () => {
@@ -67,14 +87,14 @@ export function serve(parts: ServeParts): {
   }
 
   const open = (): void => {
+    if (parts.window()?.isMinimized() === true) parts.window()?.restore();
     parts.window()?.show();
     parts.window()?.focus();
   };
   const tray = createTray(open);
 
-  /** Who has the window before them sees it there. */
+  /** Also where the window has the focus: it keeps that while nobody sits before it, or another cluster is shown. */
   function call(alarm: EventPayload<"alarm:raised">): void {
-    if (parts.window()?.isFocused() === true) return;
     notify(alarm, () => {
       open();
       send("cluster:wanted", { clusterId: alarm.clusterId });
@@ -87,7 +107,7 @@ export function serve(parts: ServeParts): {
         restartMs = firstRestartMs;
         notStarted = null;
         send("core:state", { state: "running" });
-        return;
+        return translateMenu();
       case "failed":
         console.error(message.problem);
         notStarted = message.problem;
@@ -100,6 +120,8 @@ export function serve(parts: ServeParts): {
       case "event":
         if (message.name === "alarm:raised") call(message.payload as EventPayload<"alarm:raised">);
         if (message.name === "attention:changed") tray.show(message.payload as EventPayload<"attention:changed">);
+        if (message.name === "preferences:changed")
+          menuIn((message.payload as EventPayload<"preferences:changed">).language);
         send(message.name, message.payload);
         return;
       case "ask-shell":
@@ -131,14 +153,10 @@ export function serve(parts: ServeParts): {
   ipcMain.handle(requestChannel, (event, name: unknown, argument: unknown) => {
     const refused = refuse(parts.origin, senderOf(event), name, argument);
     if (refused !== null) return refused;
-    if (core === null) return unavailable();
-    return new Promise((resolve) => {
-      nextId += 1;
-      waiting.set(nextId, resolve);
-      toCore({ kind: "request", id: nextId, name: name as RequestName, argument });
-    });
+    return askCore(name as RequestName, argument);
   });
   start();
+  menuIn("en");
   return {
     power: (state) => toCore({ kind: "power", state }),
     stop: async () => {

@@ -94,7 +94,7 @@ const redrawAfterMs = 500;
 const zoomStep = 0.5;
 const mostZoom = 4;
 
-/** The usual keys for larger, smaller and as it was: they belong to a menu otherwise, and there is none. Null for any other key. */
+/** The usual keys for larger, smaller and as it was: the menu knows neither Ctrl = nor the number pad. Null for any other key. */
 function zoomAfter(level: number, { type, control, meta, alt, key }: Input): number | null {
   if (type !== "keyDown" || alt || !(control || meta)) return null;
   if (key === "0") return 0;
@@ -111,6 +111,7 @@ export function createWindow(preloadPath: string, store: WindowStore, origin: st
     minWidth: smallestWindow.width,
     minHeight: smallestWindow.height,
     show: false,
+    autoHideMenuBar: true,
     title: "Evenkeel",
     webPreferences: { ...locked, preload: preloadPath, spellcheck: false },
   });

@@ -69,6 +69,8 @@ export type DurableState =
       readonly output: string;
       /** Bytes beyond the cap; null while a process it left behind holds its output open. */
       readonly droppedBytes: number | null;
+      /** Its host was started anew since it began. */
+      readonly isRebooted?: true;
     }
   /** Asked for, and the answer was not seen. */
   | { readonly kind: "unseen" };

@@ -64,6 +64,8 @@ interface Made {
   readonly sessions: Sessions;
   /** Open ones; what they carry may change the cluster. */
   readonly streams: Set<Duplex>;
+  /** What is due when the last of them has closed. */
+  whenQuiet: (() => void) | null;
 }
 
 /** Gives the open connection, or makes one; rejects where it is not one that may be used. */
@@ -112,15 +114,18 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
     try {
       const connection = await parts.connect(unwanted.signal);
       const onExhausted = (error: SshError): void => {
-        // A call under way is not cut for want of a session: who is refused after it makes the connection anew.
-        if (opened.streams.size > 0) return;
-        lose(opened, error);
-        // What it learned of the server's room was learned from shells that do not end.
-        places = undefined;
-        connection.close();
+        const renew = (): void => {
+          lose(opened, error);
+          // What it learned of the server's room was learned from shells that do not end.
+          places = undefined;
+          connection.close();
+        };
+        // A call under way is not cut for want of a session; every round makes some, so the connection is made anew right after them.
+        if (opened.streams.size > 0) opened.whenQuiet = renew;
+        else renew();
       };
       const sessions = createSessions(connection, { ...parts, abandoned, endings, onExhausted }, places);
-      const opened: Made = (made = { connection, sessions, streams: new Set() });
+      const opened: Made = (made = { connection, sessions, streams: new Set(), whenQuiet: null });
       if (closed) throw new SshError("closed", parts.node);
       current = made;
       connection.onLost((error) => lose(opened, error));
@@ -294,10 +299,13 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
           parts.node,
           limits.deadlineMs,
           async () => {
-            const { connection, streams } = await openBy();
-            const stream = await connection.dial(target, limits.deadlineMs);
-            streams.add(stream);
-            stream.once("close", () => streams.delete(stream));
+            const made = await openBy();
+            const stream = await made.connection.dial(target, limits.deadlineMs);
+            made.streams.add(stream);
+            stream.once("close", () => {
+              made.streams.delete(stream);
+              if (made.streams.size === 0) made.whenQuiet?.();
+            });
             return stream;
           },
           // A stream that nobody listens to would end this process with its error when the link is lost.

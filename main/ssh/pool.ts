@@ -40,7 +40,8 @@ const longestDropPauseMs = 3_000;
 
 /** A login costs some 11 ms of processor here: begun all at once, those of a thousand hosts would all run out of time. */
 const loginsAtOnce = 32;
-const loginWorkMs = 2_000;
+/** A silent host must not hold its place for long: those of a whole site would keep everybody else from logging in. */
+const loginWorkMs = 400;
 
 type Attempt = (gateOf: (hop: ResolvedLogin) => LoginLimiter) => Promise<Connection>;
 
@@ -102,7 +103,7 @@ export function createAccess(parts: AccessParts): Access {
     switch (choice.kind) {
       case "built-in": {
         const isLeaving = mayBeLeft(choice) && parts.systemSsh !== undefined;
-        return (gateOf) => connect(resolved, { ...parts, secrets, gateOf, unwanted, isLeaving });
+        return (gateOf) => connect(resolved, { ...parts, secrets, gateOf, unwanted, isLeaving, hostCount: links.size });
       }
       case "system":
         return (gate) => {

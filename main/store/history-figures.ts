@@ -10,6 +10,11 @@ export function figuresOf(assessment: Assessment): ReadonlyMap<string, number> {
       figures.set(series, figure.value);
   };
   figures.set(seriesId({ kind: "level" }), levelPlaces.indexOf(assessment.level));
+  if (assessment.ifGone.length > 0)
+    figures.set(
+      seriesId({ kind: "no-successor" }),
+      Number(assessment.ifGone.some(({ level }) => level === "critical")),
+    );
   for (const one of assessment.members)
     for (const { name, figure } of one.figures)
       add(seriesId({ kind: "member", name: one.member, figure: name }), figure);

@@ -1,8 +1,11 @@
+import { setImmediate as pause } from "node:timers/promises";
 import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
 import type { Assessment } from "../../contract/assessment";
-import type { DayMean, History, HistoryPoint } from "../../contract/history";
+import type { DayMean, History, HistoryPoint, HourRange } from "../../contract/history";
 import { sentence, type Sentence } from "../../contract/sentence";
 import { figuresOf } from "./history-figures";
+import { hoursIn } from "./history-hours";
+import { roomIn } from "./history-room";
 import { inTransaction, openSqlite } from "./sqlite-file";
 
 /** The numbers of the past, kept in rings of fixed length: it never grows beyond them. */
@@ -15,6 +18,8 @@ export interface HistoryStore {
   read(clusterId: string, series: readonly string[], fromMs: number, paceMs: number): Promise<History>;
   /** By series, the means of whole days back from now; the first is 0. */
   days(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly DayMean[]>>;
+  /** By series, the hours around this time of day over the last weeks. */
+  hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourRange[]>>;
   forget(clusterId: string): Promise<void>;
   close(): Promise<void>;
 }
@@ -36,6 +41,10 @@ const flushEveryMs = rings[0].stepMs;
 const longestMs = Math.max(...rings.map(({ stepMs, slots }) => stepMs * slots));
 /** Of one flush: the core waits while they are taken out. */
 const sweptAtOnce = 8;
+/** A series that is shortened gives more room than so many new points take. */
+const pointsForOneShortened = 8;
+/** Series whose hours are read before the core goes on with something else. */
+const askedAtOnce = 50;
 
 const layout = `
   CREATE TABLE IF NOT EXISTS series (
@@ -80,6 +89,8 @@ interface Open {
   readonly addToStep: StatementSyncInstance;
   readonly readSteps: StatementSyncInstance;
   readonly readDays: StatementSyncInstance;
+  readonly hoursOf: ReturnType<typeof hoursIn>;
+  readonly makeRoom: ReturnType<typeof roomIn>;
   readonly longGone: LongGone;
 }
 
@@ -127,6 +138,7 @@ export function createHistory(parts: HistoryParts): HistoryStore {
     const batch = noted;
     noted = new Map();
     await attempt((store) => {
+      store.makeRoom(Math.ceil(batch.size / pointsForOneShortened), parts.nowMs());
       writeAll(store, [...batch.values()]);
       problem = null;
     });
@@ -142,9 +154,10 @@ export function createHistory(parts: HistoryParts): HistoryStore {
     read: async (clusterId, series, fromMs, paceMs) => {
       await flush();
       const untilMs = parts.nowMs();
-      const ring = ringFor(untilMs - fromMs);
+      let ring = ringFor(untilMs - fromMs);
       let found: History["series"] = series.map((name) => ({ series: name, points: [] }));
       await attempt((store) => {
+        if (ring === 1 && series.some((name) => lacksMinutes(store, clusterId, name, fromMs))) ring = 2;
         found = series.map((name) => ({ series: name, points: pointsOf(store, clusterId, name, ring, fromMs) }));
       });
       const { stepMs } = rings[ring];
@@ -156,6 +169,23 @@ export function createHistory(parts: HistoryParts): HistoryStore {
       await attempt((store) => {
         found = new Map(series.map((name) => [name, daysOf(store, clusterId, name, parts.nowMs())]));
       });
+      return found;
+    },
+    hours: async (clusterId, series) => {
+      await flush();
+      const found = new Map<string, readonly HourRange[]>();
+      const nowMs = parts.nowMs();
+      for (let from = 0; from < series.length; from += askedAtOnce) {
+        await attempt((store) =>
+          inTransaction(store.database, () => {
+            for (const name of series.slice(from, from + askedAtOnce)) {
+              const known = store.findSeries.get(clusterId, name) as { id: number } | undefined;
+              if (known !== undefined) found.set(name, store.hoursOf(known.id, nowMs));
+            }
+          }),
+        );
+        await pause();
+      }
       return found;
     },
     forget: async (clusterId) => {
@@ -200,7 +230,7 @@ function add(noted: Map<string, Noted>, clusterId: string, series: string, atMs:
   there.count += 1;
 }
 
-function prepare(database: DatabaseSyncInstance, { nowMs }: HistoryParts): Open {
+function prepare(database: DatabaseSyncInstance, { nowMs, maxBytes }: HistoryParts): Open {
   const keepsNewest = database.prepare("SELECT 1 FROM pragma_table_info('series') WHERE name = 'newest'");
   if (keepsNewest.get() === undefined)
     inTransaction(database, () => {
@@ -220,6 +250,8 @@ function prepare(database: DatabaseSyncInstance, { nowMs }: HistoryParts): Open 
       `SELECT CAST((?1 - at) / ${dayMs} AS INTEGER) AS daysAgo, avg(total / count) AS mean, count(*) AS steps
        FROM step WHERE series = ?2 AND ring = 2 AND at <= ?1 GROUP BY daysAgo`,
     ),
+    hoursOf: hoursIn(database),
+    makeRoom: roomIn(database, maxBytes),
     longGone: longGoneOf(database, nowMs()),
   };
 }
@@ -315,6 +347,12 @@ function pointsOf(store: Open, clusterId: string, series: string, ring: number, 
   if (found === undefined) return [];
   const rows = store.readSteps.all(found.id, ring, fromMs) as readonly (Omit<HistoryPoint, "atMs"> & { at: number })[];
   return rows.map(({ at, low, mean, high }) => ({ atMs: at, low, mean, high }));
+}
+
+/** They gave way in a full file, and the coarser steps reach further back. */
+function lacksMinutes(store: Open, clusterId: string, series: string, fromMs: number): boolean {
+  const firstOf = (ring: number): number => pointsOf(store, clusterId, series, ring, fromMs)[0]?.atMs ?? Infinity;
+  return firstOf(1) - firstOf(2) > 2 * rings[2].stepMs;
 }
 
 function daysOf(store: Open, clusterId: string, series: string, nowMs: number): readonly DayMean[] {

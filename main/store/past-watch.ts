@@ -1,6 +1,7 @@
 import type { Assessment } from "../../contract/assessment";
 import { isSeenOnce } from "../../contract/findings";
-import type { Finding } from "../../contract/health";
+import { mostEvidence, type Finding } from "../../contract/health";
+import type { LogLine } from "../../contract/logs";
 import type { Told } from "../../contract/past";
 
 /** A time in which a cluster was read again and again, and what is so of it now. */
@@ -66,7 +67,8 @@ export function watchOn(
   for (const [key, row] of goesOn?.open ?? [])
     // One level ends where the next begins, and what a member was with it: a server that is gone was no primary while that was confirmed.
     if (!shown.has(key)) changed.push({ ...row, overMs: row.told.kind === "finding" ? takenAt : levelFromMs });
-  const gapMs = Math.max(shortestGapMs, staleAfterMs);
+  // The pace of a large fleet is no whole number, and the file takes no other.
+  const gapMs = Math.ceil(Math.max(shortestGapMs, staleAfterMs));
   return { watch: { clusterId, fromMs, seenMs: takenAt, gapMs, open }, changed };
 }
 
@@ -77,7 +79,7 @@ function shownBy({ level, findings, members, takenAt }: Assessment): ReadonlyMap
   ]);
   for (const finding of findings)
     shown.set(keyOf(finding), {
-      told: { kind: "finding", finding: { ...finding, evidence: [] } },
+      told: { kind: "finding", finding: { ...finding, evidence: finding.evidence.slice(0, mostEvidence) } },
       sinceMs: finding.firstSeenAt,
     });
   for (const { member, role } of members)
@@ -91,4 +93,29 @@ function shownBy({ level, findings, members, takenAt }: Assessment): ReadonlyMap
 
 function keyOf({ code, level, subject }: Finding): string {
   return `finding ${code} ${level} ${JSON.stringify(subject)}`;
+}
+
+const minuteMs = 60_000;
+const mostLetters = 500;
+
+/** Pure. By the minute, so that a line is one row however often it is read, and a server that repeats itself fills nothing. They belong to no watch. */
+export function rowsOfLines(clusterId: string, lines: readonly LogLine[]): readonly EpisodeRow[] {
+  return lines
+    .toSorted((one, other) => (one.at ?? 0) - (other.at ?? 0))
+    .flatMap(({ member, at, text, explanation }): readonly EpisodeRow[] => {
+      if (at === null || explanation === null) return [];
+      const atMs = Math.floor(at);
+      const told: Told = { kind: "log", member, ...explanation, atMs, text: text.slice(0, mostLetters) };
+      return [
+        {
+          clusterId,
+          watchMs: 0,
+          key: `log ${member} ${explanation.code}`,
+          // Each of two failovers within a minute has its own.
+          fromMs: atMs - (atMs % (explanation.noticesLoss ? 1_000 : minuteMs)),
+          overMs: atMs,
+          told,
+        },
+      ];
+    });
 }

@@ -1,17 +1,34 @@
 import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
 import type { Assessment } from "../../contract/assessment";
+import type { EvidenceDetail, EvidenceId } from "../../contract/figure";
+import type { LogLine } from "../../contract/logs";
 import { toldSchema, type Episode, type Past, type Stretch } from "../../contract/past";
 import { sentence, type Sentence } from "../../contract/sentence";
-import { watchOn, type EpisodeRow, type Watch } from "./past-watch";
-import { inTransaction, openSqlite } from "./sqlite-file";
+import {
+  evidenceAt,
+  evidenceLayout,
+  evidenceRows,
+  keepEvidence,
+  type EvidenceOf,
+  type EvidenceRow,
+} from "./past-evidence";
+import { rowsOfLines, watchOn, type EpisodeRow, type Watch } from "./past-watch";
+import { inTransaction, openSqlite, usedBytes } from "./sqlite-file";
 
 /** What happened to every cluster: levels, findings and roles from when until when, for thirteen months. */
 export interface PastStore {
-  /** Takes what an assessment shows to be so; a change is on the disk about a second later, and no cycle waits for it. */
-  note(assessment: Assessment): void;
+  /**
+   * Takes what an assessment shows to be so, and gives since when something is other than before, or null. A change is on the disk about a second
+   * later, and no cycle waits for it.
+   */
+  note(assessment: Assessment, evidenceOf?: EvidenceOf): number | null;
+  /** Keeps those that are explained; passwords were taken out of them before. */
+  noteLines(clusterId: string, lines: readonly LogLine[]): void;
   /** Never rejects: what cannot be written now is kept in memory, tried again, and told of by the next answer. */
   flush(): Promise<void>;
   read(clusterId: string, fromMs: number, untilMs: number): Promise<Past>;
+  /** The answer with which a finding of that moment began; null where none is kept. */
+  evidence(clusterId: string, evidenceId: EvidenceId, atMs: number): Promise<EvidenceDetail | null>;
   forget(clusterId: string): Promise<void>;
   close(): Promise<void>;
 }
@@ -29,6 +46,7 @@ const changeAfterMs = 1_000;
 /** After a crash the last reading may seem to be this much older than it was. */
 const seenAfterMs = 30_000;
 const mostWaiting = 20_000;
+const mostWaitingAnswers = 500;
 const mostEpisodes = 5_000;
 /** From here on the cluster with the most episodes gives some of its oldest away. */
 const fullShare = 0.9;
@@ -41,7 +59,7 @@ const layout = `
     cluster TEXT NOT NULL, began INTEGER NOT NULL, key TEXT NOT NULL, watch INTEGER NOT NULL, ended INTEGER, told TEXT NOT NULL,
     PRIMARY KEY (cluster, began, key)
   ) STRICT, WITHOUT ROWID;
-  CREATE TABLE IF NOT EXISTS day (day INTEGER PRIMARY KEY) STRICT;`;
+  CREATE TABLE IF NOT EXISTS day (day INTEGER PRIMARY KEY) STRICT;${evidenceLayout}`;
 
 interface Open {
   readonly database: DatabaseSyncInstance;
@@ -55,6 +73,7 @@ export function createPast(parts: PastParts): PastStore {
   const watches = new Map<string, Watch>();
   /** What is not on the disk yet, as it is now. */
   const waiting = { watches: new Map<string, Watch>(), episodes: new Map<string, EpisodeRow>() };
+  let answers: readonly EvidenceRow[] = [];
   let opening: Promise<Open> | null = null;
   let unwritten: Sentence | null = null;
   let moved: Sentence | null = null;
@@ -88,6 +107,8 @@ export function createPast(parts: PastParts): PastStore {
       waiting.watches.clear();
       waiting.episodes.clear();
       makeRoom(store.database, parts.maxBytes);
+      inTransaction(store.database, () => keepEvidence(store.database, answers, parts.maxBytes));
+      answers = [];
     });
   };
   const plan = (afterMs: number): void => {
@@ -97,9 +118,9 @@ export function createPast(parts: PastParts): PastStore {
   };
 
   return {
-    note: (assessment) => {
+    note: (assessment, evidenceOf = () => null) => {
       const { watch, changed } = watchOn(watches.get(assessment.clusterId) ?? null, assessment);
-      if (watch === null) return;
+      if (watch === null) return null;
       watches.set(assessment.clusterId, watch);
       waiting.watches.set(`${watch.clusterId} ${watch.fromMs}`, watch);
       for (const row of changed) waiting.episodes.set(`${row.clusterId} ${row.fromMs} ${row.key}`, row);
@@ -108,7 +129,16 @@ export function createPast(parts: PastParts): PastStore {
         if (waiting.episodes.size <= mostWaiting) break;
         waiting.episodes.delete(key);
       }
+      answers = [...answers, ...evidenceRows(changed, evidenceOf)].slice(-mostWaitingAnswers);
       plan(changed.length > 0 ? changeAfterMs : seenAfterMs);
+      return changed.length === 0 ? null : Math.min(...changed.map(({ fromMs, overMs }) => overMs ?? fromMs));
+    },
+    noteLines: (clusterId, lines) => {
+      for (const row of rowsOfLines(clusterId, lines)) {
+        const key = `${clusterId} ${row.fromMs} ${row.key}`;
+        if (!waiting.episodes.has(key)) waiting.episodes.set(key, row);
+        plan(changeAfterMs);
+      }
     },
     flush,
     read: async (clusterId, fromMs, untilMs) => {
@@ -118,9 +148,11 @@ export function createPast(parts: PastParts): PastStore {
       let missingBeforeMs: number | null = null;
       const unread = await attempt(({ database }) => {
         for (const one of watchesOf(database, clusterId)) known.set(one.fromMs, one);
-        const found = episodesOf(database, clusterId, fromMs, untilMs);
+        const found = episodesOf(database, clusterId, { fromMs, untilMs }, "states");
         if (found.length > mostEpisodes) missingBeforeMs = found.pop()?.fromMs ?? null;
-        for (const row of found) rows.set(`${row.fromMs} ${row.key}`, row);
+        // Apart, so that lines never crowd out what a report counts.
+        const lines = episodesOf(database, clusterId, { fromMs, untilMs }, "lines");
+        for (const row of [...found, ...lines]) rows.set(`${row.fromMs} ${row.key}`, row);
       });
       // What could not be written is told all the same.
       for (const one of waiting.watches.values()) if (one.clusterId === clusterId) known.set(one.fromMs, one);
@@ -147,12 +179,17 @@ export function createPast(parts: PastParts): PastStore {
         problem: unwritten ?? unread ?? moved,
       };
     },
+    evidence: async (clusterId, evidenceId, atMs) => {
+      await flush();
+      return evidenceAt((await opened()).database, clusterId, evidenceId, atMs);
+    },
     forget: async (clusterId) => {
+      answers = answers.filter((one) => one.clusterId !== clusterId);
       watches.delete(clusterId);
       for (const map of [waiting.watches, waiting.episodes])
         for (const [key, one] of map) if (one.clusterId === clusterId) map.delete(key);
       await attempt(({ database }) => {
-        for (const table of ["episode", "watch"])
+        for (const table of ["episode", "evidence", "watch"])
           database.prepare(`DELETE FROM ${table} WHERE cluster = ?`).run(clusterId);
       });
     },
@@ -204,16 +241,14 @@ function dropOld(database: DatabaseSyncInstance): void {
       `DELETE FROM episode WHERE coalesce(ended, (SELECT seen FROM watch WHERE watch.cluster = episode.cluster AND watch.began = episode.watch), 0) < ?`,
     )
     .run(fromMs);
+  database.prepare("DELETE FROM evidence WHERE began < ?").run(fromMs);
   database.prepare("DELETE FROM watch WHERE seen < ?").run(fromMs);
   database.prepare("DELETE FROM day WHERE day < ?").run(fromMs / dayMs);
 }
 
 /** A cluster whose findings come and go all day must not cost the others their past. */
 function makeRoom(database: DatabaseSyncInstance, maxBytes: number): void {
-  const pragma = (name: string): number =>
-    Number(Object.values(database.prepare(`PRAGMA ${name}`).get() as Record<string, number>)[0]);
-  const usedBytes = (): number => (pragma("page_count") - pragma("freelist_count")) * pragma("page_size");
-  if (usedBytes() <= fullShare * maxBytes) return;
+  if (usedBytes(database) <= fullShare * maxBytes) return;
   const fullest = database
     .prepare("SELECT cluster, count(*) AS count FROM episode GROUP BY cluster ORDER BY count DESC LIMIT 1")
     .get() as { cluster: string; count: number } | undefined;
@@ -238,15 +273,21 @@ function watchesOf(database: DatabaseSyncInstance, clusterId: string): readonly 
 }
 
 /** The newest first, and one more than an answer holds where there are more. */
-function episodesOf(database: DatabaseSyncInstance, clusterId: string, fromMs: number, untilMs: number): EpisodeRow[] {
+function episodesOf(
+  database: DatabaseSyncInstance,
+  clusterId: string,
+  { fromMs, untilMs }: Stretch,
+  of: "states" | "lines",
+): EpisodeRow[] {
   const rows = database
     .prepare(
       `SELECT episode.began, key, watch, ended, told FROM episode
         LEFT JOIN watch ON watch.cluster = episode.cluster AND watch.began = episode.watch
         WHERE episode.cluster = ? AND episode.began <= ? AND coalesce(ended, watch.seen, episode.began) >= ?
+          AND (key LIKE 'log %') = ?
         ORDER BY episode.began DESC LIMIT ?`,
     )
-    .all(clusterId, untilMs, fromMs, mostEpisodes + 1) as readonly {
+    .all(clusterId, untilMs, fromMs, Number(of === "lines"), mostEpisodes + 1) as readonly {
     began: number;
     key: string;
     watch: number;

@@ -72,3 +72,10 @@ export function inTransaction(database: DatabaseSyncInstance, work: () => void):
     throw error;
   }
 }
+
+/** Of the file, without the pages that are free to be used again. */
+export function usedBytes(database: DatabaseSyncInstance): number {
+  const pragma = (name: string): number =>
+    Number(Object.values(database.prepare(`PRAGMA ${name}`).get() as Record<string, number>)[0]);
+  return (pragma("page_count") - pragma("freelist_count")) * pragma("page_size");
+}

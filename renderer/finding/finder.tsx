@@ -9,8 +9,11 @@ import {
 } from "@tabler/icons-react";
 import { useEffect, useState, type ReactElement } from "react";
 import { saidOf } from "../../contract/findings";
+import type { ClusterSummary } from "../../contract/assessment";
+import { isStale, levelNow } from "../../contract/level";
 import { useActWords } from "../i18n/act-words";
 import { useWords } from "../i18n/words";
+import { useNow } from "../parts/clock";
 import { LevelSign } from "../parts/level-sign";
 import { go, useStore } from "../state/store";
 import { matches, worstFirst } from "../views/fleet/fleet-model";
@@ -25,7 +28,7 @@ interface Hit {
   readonly go: () => void;
 }
 
-/** Ctrl K: the acts that help, then clusters, their logs and hosts. `opened` counts how often it was asked for. */
+/** Ctrl K: the acts that help, then clusters, their logs and hosts, and findings. `opened` counts how often it was asked for. */
 export function Finder({ opened }: { readonly opened: number }): ReactElement {
   const { word } = useWords();
   const [text, setText] = useState("");
@@ -51,11 +54,13 @@ function Hits({ text }: { readonly text: string }): ReactElement {
   const { word } = useWords();
   const acts = useActs();
   const places = usePlaces();
+  const findings = useFindings();
   const fitting = (hits: readonly Hit[]): readonly Hit[] =>
     hits.filter(({ label, about }) => matches(text, [label, about])).slice(0, mostInGroup);
   const groups = [
     { title: word("ui/find.do"), hits: fitting(acts) },
     { title: word("ui/find.go"), hits: fitting(places) },
+    { title: word("ui/findings"), hits: text === "" ? [] : fitting(findings) },
   ].filter(({ hits }) => hits.length > 0);
   if (groups.length === 0) return <Spotlight.Empty>{word("ui/find.nothing")}</Spotlight.Empty>;
   return (
@@ -77,11 +82,33 @@ function Hits({ text }: { readonly text: string }): ReactElement {
   );
 }
 
+/** What was read too long ago is not well, and offers nothing. */
+function useFleetNow(): readonly ClusterSummary[] {
+  const nowMs = useNow();
+  const fleet = [...(useStore((state) => state.fleet)?.values() ?? [])];
+  return worstFirst(
+    fleet.map((one) => (isStale(one, nowMs) ? { ...one, level: levelNow(one, nowMs), act: null } : one)),
+  );
+}
+
+/** Beyond the worst of each cluster, which stands beside its name. */
+function useFindings(): readonly Hit[] {
+  const { said, has } = useWords();
+  return useFleetNow().flatMap(({ clusterId, name, consequences, otherFindings }) =>
+    [...consequences, ...otherFindings].map((finding, at): Hit => ({
+      id: `finding ${clusterId} ${at}`,
+      label: said(saidOf(finding, has)),
+      about: name,
+      sign: <LevelSign level={finding.level} />,
+      go: () => go({ kind: "cluster", clusterId, page: "overview" }),
+    })),
+  );
+}
+
 function useActs(): readonly Hit[] {
   const { word } = useWords();
   const { title } = useActWords();
-  const fleet = useStore((state) => state.fleet);
-  return worstFirst([...(fleet?.values() ?? [])]).flatMap(({ clusterId, name, act }) =>
+  return useFleetNow().flatMap(({ clusterId, name, act }) =>
     act === null
       ? []
       : [
@@ -98,7 +125,7 @@ function useActs(): readonly Hit[] {
 
 function usePlaces(): readonly Hit[] {
   const { word, said, has } = useWords();
-  const fleet = worstFirst([...(useStore((state) => state.fleet)?.values() ?? [])]);
+  const fleet = useFleetNow();
   const clusters = fleet.map(({ clusterId, name, level, worstFinding }): Hit => ({
     id: clusterId,
     label: name,

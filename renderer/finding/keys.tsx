@@ -1,7 +1,9 @@
 import { Modal } from "@mantine/core";
 import { lazy, Suspense, useEffect, type ReactElement, type RefObject } from "react";
 import { create } from "zustand";
+import { listen } from "../api";
 import { useWords } from "../i18n/words";
+import { go } from "../state/store";
 
 const Finder = lazy(() => import("./finder").then((file) => ({ default: file.Finder })));
 
@@ -14,12 +16,22 @@ export function openFinder(): void {
   useKeys.setState(({ opened }) => ({ isFinderLoaded: true, opened: opened + 1 }));
 }
 
+const deeds = {
+  back: () => history.back(),
+  forward: () => history.forward(),
+  fleet: () => go({ kind: "fleet" }),
+  settings: () => go({ kind: "settings" }),
+  find: openFinder,
+  keys: () => useKeys.setState({ isHelpOpen: true }),
+};
+
 const shown = [
   ["Ctrl K", "ui/key.find"],
   ["/", "ui/key.filter"],
   ["?", "ui/key.help"],
   ["Alt ←  Alt →", "ui/key.back"],
   ["Ctrl +  Ctrl −  Ctrl 0", "ui/key.zoom"],
+  ["Alt", "ui/key.menu"],
 ] as const;
 
 /** The keys that work everywhere, and the page that names them. */
@@ -36,6 +48,7 @@ export function Keys(): ReactElement {
     addEventListener("keydown", press);
     return () => removeEventListener("keydown", press);
   }, []);
+  useEffect(() => listen("menu:chosen", ({ item }) => deeds[item]()), []);
   return (
     <>
       <Suspense>{isFinderLoaded && <Finder opened={opened} />}</Suspense>
@@ -63,9 +76,9 @@ export function Keys(): ReactElement {
 
 function deedOf(event: KeyboardEvent): (() => void) | null {
   if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === "k") return openFinder;
-  if (event.altKey && event.key === "ArrowLeft") return () => history.back();
-  if (event.altKey && event.key === "ArrowRight") return () => history.forward();
-  if (event.key === "?" && !isWriting(event.target)) return () => useKeys.setState({ isHelpOpen: true });
+  if (event.altKey && event.key === "ArrowLeft") return deeds.back;
+  if (event.altKey && event.key === "ArrowRight") return deeds.forward;
+  if (event.key === "?" && !isWriting(event.target)) return deeds.keys;
   return null;
 }
 

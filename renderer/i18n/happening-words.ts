@@ -11,8 +11,14 @@ export function useHappeningWords(): (happening: Happening) => string {
     switch (happening.kind) {
       case "finding":
         return said(saidOf(happening.finding, has));
-      case "leads":
-        return word("ui/took-over", { member: happening.member, role: happening.role });
+      case "leads": {
+        const { member, role, before } = happening;
+        if (before === null) return word("ui/took-over", { member, role });
+        const facts = { member, role, before: before.member, gap: before.gapMs };
+        return word(before.gapMs < 1_000 ? "ui/took-over-from" : "ui/took-over-after", facts);
+      }
+      case "log":
+        return word("ui/logged", { member: happening.member, what: happening.code });
       case "run": {
         const { run } = happening;
         const done = word("ui/story-approved", { operator: run.operator, act: title(run) });

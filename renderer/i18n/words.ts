@@ -1,3 +1,4 @@
+import { createContext, useContext } from "react";
 import type { Figure } from "../../contract/figure";
 import { formatUnit } from "../../contract/format";
 import { say, wordsOf } from "../../contract/say";
@@ -18,8 +19,13 @@ export interface Words {
   readonly has: (code: string) => boolean;
 }
 
-/** The view's own words and the core's, in the language chosen. */
+/** Hundreds of figures have words: heard of from the store, each would be asked at every reading whether they changed. */
 export function useWords(): Words {
+  return useContext(WordsContext);
+}
+
+/** The view's own words and the core's, in the language chosen; for who hands them to all others. */
+export function useWordsOfStore(): Words {
   const language = useStore((state) => state.preferences.language);
   const ofCore = useStore((state) => state.catalogue);
   return wordsIn(ofCore, language);
@@ -50,3 +56,5 @@ function makeWords(ofCore: Catalogue, language: Language): Words {
     has: (code) => wordsOf(catalogue, code) !== undefined,
   };
 }
+
+export const WordsContext = createContext<Words>(makeWords({}, "en"));

@@ -1,5 +1,5 @@
-/** Hertz, one after the other: three that rise for what is down, one that is low for what is over. */
-const tones = { critical: [660, 880, 1_100], over: [440] } as const;
+/** Hertz, one after the other: three that rise for what is down, one that is low for what is over, two for what is done by itself. */
+const tones = { critical: [660, 880, 1_100], over: [440], "by-itself": [440, 660] } as const;
 const toneSeconds = 0.18;
 
 /** Made by the window itself: no file, and no sound scheme that a desktop may lack. */

@@ -1,4 +1,4 @@
-import { useSyncExternalStore } from "react";
+import { createContext, useContext, useSyncExternalStore } from "react";
 
 const waiting = new Set<() => void>();
 let nowMs = Date.now();
@@ -25,12 +25,24 @@ function subscribe(heard: () => void): () => void {
   };
 }
 
+/** The moment that is shown in place of now; null: now. What stands under it grows no older. */
+export const Then = createContext<number | null>(null);
+
+/** For a place to go to from there: it is shown as of the same moment. */
+export function useThen(): { readonly atMs?: number } {
+  const atMs = useContext(Then);
+  return atMs === null ? {} : { atMs };
+}
+
+const stands = (): (() => void) => () => undefined;
+
 /**
  * What is made of the time now, once a second: what is shown grows old by itself, also when nothing arrives any more. One timer for the
  * whole window, and a part is drawn again only when what it makes of the time changes: give a text, a number or a flag.
  */
 export function useClock<T extends string | number | boolean | null>(make: (nowMs: number) => T): T {
-  return useSyncExternalStore(subscribe, () => make(nowMs));
+  const thenMs = useContext(Then);
+  return useSyncExternalStore(thenMs === null ? subscribe : stands, () => make(thenMs ?? nowMs));
 }
 
 /** The time now, once a second. */

@@ -1,7 +1,7 @@
 import { IconAlertTriangle, IconCircleCheck, IconCircleX, IconEye, IconHelpCircle } from "@tabler/icons-react";
 import { memo, type ReactElement } from "react";
 import type { Level } from "../../contract/health";
-import { levelNow, type Seen } from "../../contract/level";
+import { isStale, levelNow, type Seen } from "../../contract/level";
 import { useWords } from "../i18n/words";
 import { useClock } from "./clock";
 
@@ -36,4 +36,8 @@ export const LevelSign = memo(function LevelSign({
 /** The level of a whole cluster, which grows old by itself. */
 export function useLevelNow(seen: Seen & { readonly level: Level }): Level {
   return useClock((now) => levelNow(seen, now));
+}
+
+export function useIsStale(seen: Seen): boolean {
+  return useClock((now) => isStale(seen, now));
 }

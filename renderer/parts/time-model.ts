@@ -20,9 +20,10 @@ export function fieldTime(atMs: number): string {
   return onOwnClock(atMs).slice(0, 16);
 }
 
-/** Pure. To the millisecond, on the person's own clock: `2026-11-24 18:54:27.701`. */
-export function preciseTime(atMs: number): string {
-  return onOwnClock(atMs).slice(0, 23).replace("T", " ");
+/** Pure. To the millisecond, on the person's own clock: `18:54:27.701`, and with its day where that is another one than `nowMs` is in. */
+export function preciseTime(atMs: number, nowMs: number): string {
+  const text = onOwnClock(atMs).slice(0, 23).replace("T", " ");
+  return text.slice(0, 10) === onOwnClock(nowMs).slice(0, 10) ? text.slice(11) : text;
 }
 
 function onOwnClock(atMs: number): string {
@@ -39,4 +40,15 @@ export function clockTime(atMs: number, nowMs: number, language: Language, withS
     ...(withSeconds && { second: "2-digit" }),
     ...(!isToday && { day: "numeric", month: "short" }),
   }).format(atMs);
+}
+
+const morningHour = 9;
+const soonestMs = 2 * 3_600_000;
+
+/** Pure. When a person who goes back to bed wants to be reminded: the next morning at nine, on their own clock. */
+export function nextMorning(nowMs: number): number {
+  const morning = new Date(nowMs);
+  morning.setHours(morningHour, 0, 0, 0);
+  if (morning.getTime() < nowMs + soonestMs) morning.setDate(morning.getDate() + 1);
+  return morning.getTime();
 }

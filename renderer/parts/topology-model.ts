@@ -1,3 +1,5 @@
+import type { Level } from "../../contract/health";
+import { bySeverity } from "../../contract/level";
 import type { TopologyGroup } from "../../contract/topology";
 
 export interface Placed {
@@ -27,4 +29,22 @@ export function placesOf({ members, links }: TopologyGroup): readonly Placed[] {
     counts.set(depth, at + 1);
     return { member, depth, at };
   });
+}
+
+/** Pure. So many of them, in their order; what is left out is never worse than what is drawn. */
+export function worstOf<T>(all: readonly T[], most: number, levelOf: (one: T) => Level): readonly T[] {
+  if (all.length <= most) return all;
+  const kept = new Set(all.toSorted((one, other) => bySeverity(levelOf(one), levelOf(other))).slice(0, most));
+  return all.filter((one) => kept.has(one));
+}
+
+/** Pure. Lines under the name in the fullest box of a group. */
+export function mostLines({ members, links }: TopologyGroup): number {
+  const lines = members.map(
+    ({ member, figures, isSuccessor }) =>
+      figures.filter(({ figure }) => figure.state === "known").length +
+      Number(isSuccessor) +
+      Number(links.some(({ to, state }) => to === member && state === "cut")),
+  );
+  return Math.max(...lines);
 }

@@ -1,15 +1,20 @@
 import { IconArrowDown, IconX } from "@tabler/icons-react";
-import { memo, type CSSProperties, type ReactElement } from "react";
+import { Fragment, memo, type CSSProperties, type ReactElement } from "react";
 import type { Assessment } from "../../contract/assessment";
-import type { Topology, TopologyGroup } from "../../contract/topology";
+import type { Level } from "../../contract/health";
+import { levelOf } from "../../contract/level";
+import type { Link, Topology, TopologyGroup } from "../../contract/topology";
+import { visible } from "../../contract/visible";
 import { useWords } from "../i18n/words";
-import { placesOf, type Placed } from "./topology-model";
+import { mostLines, placesOf, worstOf, type Placed } from "./topology-model";
 
-const boxHeight = 62;
+const heights = { bare: 36, line: 17 };
+/** Room for a line and its lag, in widths of a box. */
+const between = 0.7;
 const gap = 14;
 /** More than this stand better in rows under the one they copy from. */
 const mostAcross = 5;
-/** Of more groups or members than this only the first are drawn; the table of servers has them all. */
+/** Of more groups or members than this only the worst are drawn; the table of servers has them all. */
 const mostGroups = 24;
 const mostInGroup = 12;
 
@@ -23,44 +28,99 @@ export type DrawnMember = Pick<Assessment["members"][number], "member" | "role" 
 
 /** Who copies from whom, with how far each is behind, and who would take over. */
 export const TopologyDrawing = memo(function TopologyDrawing({ topology, members }: DrawingProps): ReactElement {
-  const { word } = useWords();
-  const linked = topology.groups.filter(({ links }) => links.length > 0);
-  const alone = topology.groups.filter(({ links }) => links.length === 0).flatMap((group) => group.members);
-  const isOne = linked.length === 1 && (linked[0]?.members.length ?? 0) <= mostAcross + 1;
-  const left = Math.max(0, linked.length - mostGroups) + Math.max(0, alone.length - mostGroups);
+  const { word, has } = useWords();
+  const views = new Map(members.map((one) => [one.member, one]));
+  const plain = topology.groups.filter(({ title }) => title === null);
+  const linked = plain.filter(({ links }) => links.length > 0);
+  const alone = plain.filter(({ links }) => links.length === 0).flatMap((group) => group.members);
   return (
     <div className="stack" style={{ gap: 12 }}>
-      <div className={isOne || linked.length === 0 ? "" : "shards"}>
-        {linked.slice(0, mostGroups).map((group) => {
-          const Drawn = isOne ? Across : Down;
-          return <Drawn key={group.members[0]?.member} group={group} members={members} />;
-        })}
-      </div>
-      {alone.length > 0 && (
-        <div className="shards">
-          {alone.slice(0, mostGroups).map(({ member }) => (
-            <MemberBox key={member} member={member} group={null} members={members} />
-          ))}
-        </div>
+      {topology.groups.map(
+        (group) =>
+          group.title !== null && (
+            <div key={group.title}>
+              <p className="dim small topology-title">{has(group.title) ? word(group.title) : visible(group.title)}</p>
+              {group.links.length > 0 ? (
+                <Linked groups={[group]} views={views} />
+              ) : (
+                <Beside group={group} views={views} />
+              )}
+            </div>
+          ),
       )}
-      {left > 0 && <p className="dim small">{word("ui/import.more", { count: left })}</p>}
+      {linked.length > 0 && <Linked groups={linked} views={views} />}
+      {alone.length > 0 && <Beside group={{ title: null, members: alone, links: [] }} views={views} />}
     </div>
   );
 });
 
+type Views = ReadonlyMap<string, DrawnMember>;
+
+function levelIn(views: Views, some: readonly { readonly member: string }[]): Level {
+  return levelOf(some.map(({ member }) => views.get(member) ?? { level: "unknown" }));
+}
+
+function Linked({ groups, views }: { readonly groups: readonly TopologyGroup[]; readonly views: Views }): ReactElement {
+  const [first] = groups;
+  if (first !== undefined && groups.length === 1 && first.members.length <= mostAcross + 1)
+    return <Across group={first} views={views} />;
+  return (
+    <div className="shards">
+      {worstOf(groups, mostGroups, ({ members }) => levelIn(views, members)).map((group) => (
+        <Down key={group.members[0]?.member} group={group} views={views} />
+      ))}
+      <More count={groups.length - mostGroups} />
+    </div>
+  );
+}
+
+/** Members that nothing links. */
+function Beside({ group, views }: GroupProps): ReactElement {
+  return (
+    <div className="shards">
+      {worstOf(group.members, mostInGroup, (one) => levelIn(views, [one])).map(({ member }) => (
+        <MemberBox key={member} member={member} group={group} views={views} />
+      ))}
+      <More count={group.members.length - mostInGroup} />
+    </div>
+  );
+}
+
+function More({ count }: { readonly count: number }): ReactElement | null {
+  const { word } = useWords();
+  return count > 0 ? <p className="dim small">{word("ui/import.more", { count })}</p> : null;
+}
+
+function Lag({
+  link,
+  style,
+}: {
+  readonly link: Link | undefined;
+  readonly style?: CSSProperties;
+}): ReactElement | null {
+  const { word, known } = useWords();
+  if (link?.lag?.state !== "known" || link.state === "cut") return null;
+  return (
+    <span className="dim small topology-lag" style={style}>
+      {word("ui/behind", { lag: known(link.lag) })}
+    </span>
+  );
+}
+
 interface GroupProps {
   readonly group: TopologyGroup;
-  readonly members: readonly DrawnMember[];
+  readonly views: Views;
 }
 
 /** One chain or star, from left to right. */
-function Across({ group, members }: GroupProps): ReactElement {
+function Across({ group, views }: GroupProps): ReactElement {
   const places = placesOf(group);
+  const boxHeight = heights.bare + heights.line * mostLines(group);
   const columns = Math.max(...places.map(({ depth }) => depth)) + 1;
   const most = Math.max(...places.map(({ at }) => at)) + 1;
   const height = most * boxHeight + (most - 1) * gap;
-  const width = 100 / (columns + (columns - 1) * 0.45);
-  const leftOf = ({ depth }: Placed): number => depth * width * 1.45;
+  const width = 100 / (columns + (columns - 1) * between);
+  const leftOf = ({ depth }: Placed): number => depth * width * (1 + between);
   const topOf = ({ depth, at }: Placed): number => {
     const count = places.filter((one) => one.depth === depth).length;
     return (height - (count * boxHeight + (count - 1) * gap)) / 2 + at * (boxHeight + gap);
@@ -74,67 +134,82 @@ function Across({ group, members }: GroupProps): ReactElement {
           if (giver === undefined || taker === undefined) return null;
           const [x1, y1] = [leftOf(giver) + width, topOf(giver) + boxHeight / 2];
           const [x2, y2] = [leftOf(taker), topOf(taker) + boxHeight / 2];
-          const bend = (x1 + x2) / 2;
+          // It bends early, so that the lag stands over a straight line.
+          const [bend, straight] = [x1 + (x2 - x1) * 0.15, x1 + (x2 - x1) * 0.3];
           return (
-            <path key={`${from} ${to}`} className={state} d={`M${x1} ${y1}C${bend} ${y1},${bend} ${y2},${x2} ${y2}`} />
+            <path
+              key={`${from} ${to}`}
+              className={state}
+              d={`M${x1} ${y1}C${bend} ${y1},${bend} ${y2},${straight} ${y2}H${x2}`}
+            />
           );
         })}
       </svg>
       {places.map((place) => (
-        <MemberBox
-          key={place.member}
-          member={place.member}
-          group={group}
-          members={members}
-          style={{ position: "absolute", left: `${leftOf(place)}%`, top: topOf(place), width: `${width}%` }}
-        />
+        <Fragment key={place.member}>
+          <MemberBox
+            member={place.member}
+            group={group}
+            views={views}
+            style={{
+              position: "absolute",
+              left: `${leftOf(place)}%`,
+              top: topOf(place),
+              width: `${width}%`,
+              minHeight: boxHeight,
+            }}
+          />
+          <Lag
+            link={group.links.find(({ to }) => to === place.member)}
+            style={{
+              position: "absolute",
+              right: `${100 - leftOf(place)}%`,
+              bottom: height - topOf(place) - boxHeight / 2 + 2,
+              maxWidth: `${width * between}%`,
+            }}
+          />
+        </Fragment>
       ))}
     </div>
   );
 }
 
 /** One of several groups: who gives above, who receives below. */
-function Down({ group, members }: GroupProps): ReactElement {
-  const { word, said } = useWords();
+function Down({ group, views }: GroupProps): ReactElement {
   const places = placesOf(group).toSorted((one, other) => one.depth - other.depth);
-  const left = Math.max(0, places.length - mostInGroup);
   return (
     <div>
-      {group.title !== null && <p className="dim small">{said(group.title)}</p>}
-      {places.slice(0, mostInGroup).map(({ member }) => {
+      {worstOf(places, mostInGroup, (one) => levelIn(views, [one])).map(({ member }) => {
         const link = group.links.find(({ to }) => to === member);
         return (
           <div key={member}>
             {link !== undefined && (
               <div className={`topology-down ${link.state}`}>
                 {link.state === "cut" ? <IconX size={14} aria-hidden /> : <IconArrowDown size={14} aria-hidden />}
+                <Lag link={link} />
               </div>
             )}
-            <MemberBox member={member} group={group} members={members} />
+            <MemberBox member={member} group={group} views={views} />
           </div>
         );
       })}
-      {left > 0 && <p className="dim small">{word("ui/import.more", { count: left })}</p>}
+      <More count={places.length - mostInGroup} />
     </div>
   );
 }
 
-interface BoxProps {
+interface BoxProps extends GroupProps {
   readonly member: string;
-  readonly group: TopologyGroup | null;
-  readonly members: readonly DrawnMember[];
   readonly style?: CSSProperties;
 }
 
-function MemberBox({ member, group, members, style }: BoxProps): ReactElement {
-  const { word, known, said } = useWords();
-  const view = members.find((one) => one.member === member);
-  const link = group?.links.find(({ to }) => to === member);
-  const told = group?.members.find((one) => one.member === member);
+function MemberBox({ member, group, views, style }: BoxProps): ReactElement {
+  const { word, known } = useWords();
+  const view = views.get(member);
+  const link = group.links.find(({ to }) => to === member);
+  const told = group.members.find((one) => one.member === member);
   const role = view?.role.state === "known" ? known(view.role) : word("ui/missing");
-  const lag = link?.lag?.state === "known" ? word("ui/behind", { lag: known(link.lag) }) : null;
-  const copies =
-    link === undefined ? null : link.state === "cut" ? word("ui/receives-nothing", { from: link.from }) : lag;
+  const cutOff = link?.state === "cut" ? word("ui/receives-nothing", { from: link.from }) : null;
   return (
     <div
       className={told?.isSuccessor === true ? "member successor" : "member"}
@@ -145,12 +220,24 @@ function MemberBox({ member, group, members, style }: BoxProps): ReactElement {
         <span className="strong cut" title={member}>
           {member}
         </span>
-        <span className="dim small nowrap">{role}</span>
+        <span className="dim small cut gives-way" title={role}>
+          {role}
+        </span>
       </div>
-      <div className={link?.state === "cut" ? "small cut told" : "dim small cut"} title={copies ?? undefined}>
-        {copies}
-        {told?.note != null && said(told.note)}
-      </div>
+      {cutOff !== null && (
+        <div className="small cut told" title={cutOff}>
+          {cutOff}
+        </div>
+      )}
+      {told?.figures.map(
+        ({ name, figure }) =>
+          figure.state === "known" && (
+            <div key={name} className="row between small">
+              <span className="dim">{word(name)}</span>
+              <span>{known(figure)}</span>
+            </div>
+          ),
+      )}
       {told?.isSuccessor === true && <div className="small cut heir">{word("ui/can-take-over")}</div>}
     </div>
   );

@@ -9,7 +9,8 @@ export interface Wanted {
 
 /** What the window shows. */
 export type Place =
-  | { readonly kind: "fleet" }
+  /** With a moment: as it was known then, in place of now. */
+  | { readonly kind: "fleet"; readonly atMs?: number }
   | { readonly kind: "settings" }
   /** What would follow if this host were stopped. */
   | { readonly kind: "host"; readonly node: string }
@@ -18,7 +19,7 @@ export type Place =
       readonly clusterId: string;
       readonly page: Page;
       readonly wanted?: Wanted;
-      /** The overview shows what was known at this moment, in place of now; the logs begin there. */
+      /** Each page shows what was known at this moment, in place of now; the logs begin there. */
       readonly atMs?: number;
     };
 

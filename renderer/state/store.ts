@@ -1,13 +1,16 @@
 import { create } from "zustand";
 import type { Assessment, ClusterSummary } from "../../contract/assessment";
+import type { Upcoming } from "../../contract/automatic";
 import type { Gives } from "../../contract/channels";
 import type { Damage } from "../../contract/damage";
 import type { Question } from "../../contract/inventory";
+import type { Maintenance } from "../../contract/maintenance";
 import { standardPreferences, type Preferences } from "../../contract/preferences";
 import type { ReportFormat } from "../../contract/report";
 import type { RunRecord } from "../../contract/recovery";
 import type { Catalogue, Sentence } from "../../contract/sentence";
 import { listen, request } from "../api";
+import { lastKnownOf, withLastKnown } from "./last-known";
 import { keepPlace, onReturn, renamePlace, type Place } from "./place";
 import { sharedWith, withUnchanged, type Fleet } from "./unchanged";
 
@@ -19,6 +22,10 @@ interface Known {
   readonly assessments: Readonly<Record<string, Assessment>>;
   readonly runs: Readonly<Record<string, RunRecord>>;
   readonly journal: Gives<"recovery:journal">;
+  /** Hosts that somebody works on, or did until lately. */
+  readonly maintenance: readonly Maintenance[];
+  /** By cluster, what is about to be done by itself. */
+  readonly upcoming: Readonly<Record<string, Upcoming>>;
   readonly questions: readonly Question[];
   readonly progress: readonly Sentence[];
   readonly preferences: Preferences;
@@ -38,6 +45,8 @@ export const useStore = create<Known>(() => ({
   assessments: {},
   runs: {},
   journal: { barred: null, problem: null },
+  maintenance: [],
+  upcoming: {},
   questions: [],
   progress: [],
   preferences: standardPreferences,
@@ -78,21 +87,30 @@ export async function ask<T>(
 ): Promise<T | null> {
   const answered = await reply;
   if (answered.ok) return answered.value;
-  useStore.setState({ trouble: answered.sentence });
+  // That the core has stopped is said by its own bar, which goes when it is back.
+  if (answered.sentence.code !== "request/core-stopped") useStore.setState({ trouble: answered.sentence });
   return null;
 }
 
 /** Loads what is there and keeps it fresh by what the core announces. */
 export async function begin(): Promise<void> {
   onReturn((place) => useStore.setState({ place, trouble: null }));
-  listen("fleet:changed", (told) => useStore.setState(({ fleet }) => ({ fleet: withUnchanged(fleet, told) })));
+  listen("fleet:changed", showFleet);
   // Of fifty rows one was read: the others stay what they were, and nothing that shows them is drawn again.
   listen("cluster:changed", (row) => {
-    useStore.setState(({ fleet }) => ({ fleet: new Map(fleet).set(row.clusterId, row) }));
     const { place } = useStore.getState();
-    if (isShownAt(place, row)) void readCluster(row.clusterId);
+    // At once with what is shown of it, so that the page is drawn once.
+    if (isShownAt(place, row)) void readCluster(row.clusterId, row);
+    else useStore.setState(({ fleet }) => ({ fleet: withRow(fleet, row) }));
   });
   listen("run:changed", keepRun);
+  listen("maintenance:changed", (maintenance) => useStore.setState({ maintenance }));
+  listen("automatic:changed", ({ clusterId, upcoming }) =>
+    useStore.setState((state) => {
+      const { [clusterId]: _before, ...others } = state.upcoming;
+      return { upcoming: upcoming === null ? others : { ...others, [clusterId]: upcoming } };
+    }),
+  );
   listen("question:raised", (question) =>
     useStore.setState(({ questions }) => ({ questions: [...questions, question] })),
   );
@@ -127,9 +145,9 @@ export async function acknowledgeDamage(damageId: string): Promise<void> {
   if (damage !== null) useStore.setState({ damage });
 }
 
-/** Has a report written to where the person chooses. */
+/** Has a report written to where the person chooses; without a cluster it is of all. */
 export async function saveReport(
-  clusterId: string,
+  clusterId: string | null,
   format: ReportFormat,
   days: number | "last" = 1,
   isAnonymous = false,
@@ -143,19 +161,47 @@ export async function saveReport(
 async function load(): Promise<void> {
   const preferences = await ask(request("preferences:read", undefined));
   if (preferences !== null) useStore.setState({ preferences });
-  await loadCatalogue();
-  const damage = await ask(request("damage:read", undefined));
-  if (damage !== null) useStore.setState({ damage });
-  const journal = await ask(request("recovery:journal", undefined));
-  if (journal !== null) useStore.setState({ journal });
+  const [damage, journal] = await Promise.all([
+    ask(request("damage:read", undefined)),
+    ask(request("recovery:journal", undefined)),
+    loadCatalogue(),
+  ]);
+  useStore.setState({ ...(damage !== null && { damage }), ...(journal !== null && { journal }) });
   const fleet = await ask(request("fleet:read", undefined));
   if (fleet === null) return;
-  useStore.setState((state) => ({ fleet: withUnchanged(state.fleet, fleet) }));
+  showFleet(fleet);
   const questions = await ask(request("question:list", undefined));
   if (questions !== null) useStore.setState({ questions });
+  const maintenance = await ask(request("maintenance:list", undefined));
+  if (maintenance !== null) useStore.setState({ maintenance });
+  const upcoming = await ask(request("automatic:upcoming", undefined));
+  if (upcoming !== null) useStore.setState({ upcoming });
   const { place } = useStore.getState();
   for (const row of fleet) if (isShownAt(place, row)) void readCluster(row.clusterId);
   await Promise.all(fleet.map(({ clusterId }) => loadRuns(clusterId)));
+}
+
+const lastKnownKey = "last-known";
+const keepsEveryMs = 60_000;
+
+function showFleet(told: readonly ClusterSummary[]): void {
+  const rows = withLastKnown(told, localStorage.getItem(lastKnownKey));
+  useStore.setState(({ fleet }) => ({ fleet: withUnchanged(fleet, rows) }));
+}
+
+/** Keeps the fleet for the next start, at which a thousand logins take their time. */
+export function beginKeeping(): void {
+  const keep = (): void => {
+    const { fleet } = useStore.getState();
+    if (fleet !== null) localStorage.setItem(lastKnownKey, lastKnownOf(fleet.values()));
+  };
+  setInterval(keep, keepsEveryMs);
+  addEventListener("pagehide", keep);
+}
+
+/** One row is no fleet: without the others nothing may be called well. */
+function withRow(fleet: Fleet | null, row: ClusterSummary): Fleet | null {
+  return fleet && new Map(fleet).set(row.clusterId, row);
 }
 
 /** Whether more is shown there of a cluster than its row. */
@@ -164,12 +210,14 @@ function isShownAt(place: Place, { clusterId, nodes }: ClusterSummary): boolean 
 }
 
 /** Asked for by who shows the cluster: all that is known of one is much, and of the others the window needs their rows alone. */
-export async function readCluster(clusterId: string): Promise<void> {
+export async function readCluster(clusterId: string, row?: ClusterSummary): Promise<void> {
   const assessment = await ask(request("cluster:read", { clusterId }));
-  if (assessment !== null)
-    useStore.setState(({ assessments }) => ({
+  useStore.setState(({ assessments, fleet }) => ({
+    ...(row !== undefined && { fleet: withRow(fleet, row) }),
+    ...(assessment !== null && {
       assessments: { ...assessments, [clusterId]: sharedWith(assessments[clusterId], assessment) },
-    }));
+    }),
+  }));
   // What a person looks at is read before the rest of a large fleet, after the start and after the desktop slept.
   if (assessment === null || assessment.staleAfterMs <= 0) void request("cluster:refresh", { clusterId });
 }

@@ -21,6 +21,7 @@ function isSame(one: ClusterSummary, other: ClusterSummary): boolean {
     one.takenAt === other.takenAt &&
     one.staleAfterMs === other.staleAfterMs &&
     one.openRunId === other.openRunId &&
+    one.mute?.untilMs === other.mute?.untilMs &&
     one.name === other.name &&
     one.environment === other.environment &&
     one.nodes.length === other.nodes.length &&

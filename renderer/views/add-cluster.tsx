@@ -1,18 +1,12 @@
 import { Alert, Button, Group, Modal, NativeSelect, NumberInput, Stack, Text, TextInput } from "@mantine/core";
 import { useDeferredValue, useEffect, useState, type ReactElement } from "react";
-import type {
-  DiscoveredCluster,
-  Discovery,
-  KnownHost,
-  Login,
-  ServiceAccess,
-  Transport,
-} from "../../contract/inventory";
+import type { Discovery, KnownHost, Login, ServiceAccess, Transport } from "../../contract/inventory";
 import { request } from "../api";
 import { useWords } from "../i18n/words";
 import { ServiceAccessFields } from "../parts/service-access-fields";
 import { TransportSelect } from "../parts/transport-select";
 import { ask, useStore } from "../state/store";
+import { FoundClusters } from "./found-clusters";
 
 /** From one host to a kept cluster. */
 export function AddCluster({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
@@ -104,33 +98,8 @@ export function AddCluster({ isOpen, close }: { readonly isOpen: boolean; readon
         {found?.clusters.length === 0 && found.problems.length === 0 && (
           <Alert color="orange">{word("ui/nothing-found")}</Alert>
         )}
-        {found?.clusters.map((cluster, at) => (
-          <Found key={at} cluster={cluster} close={close} />
-        ))}
+        {found !== null && <FoundClusters clusters={found.clusters} close={close} />}
       </Stack>
     </Modal>
-  );
-}
-
-function Found({ cluster, close }: { readonly cluster: DiscoveredCluster; readonly close: () => void }): ReactElement {
-  const { word } = useWords();
-  const [name, setName] = useState(cluster.suggestedName);
-  const members = cluster.members.map(({ member }) => member).join(", ");
-  const title = word("ui/found", { engine: word(`${cluster.engine}/title`), members });
-  return (
-    <Group align="end" role="group" aria-label={title}>
-      <TextInput
-        label={title}
-        aria-label={word("ui/name")}
-        value={name}
-        onChange={(event) => setName(event.currentTarget.value)}
-        flex={1}
-      />
-      <Button
-        onClick={() => void ask(request("discovery:keep", { name, cluster })).then((kept) => kept !== null && close())}
-      >
-        {word("ui/keep")}
-      </Button>
-    </Group>
   );
 }

@@ -1,29 +1,29 @@
-import { ActionIcon, Button, Menu, Tabs } from "@mantine/core";
-import { IconCheck, IconChevronDown, IconFileText, IconRefresh } from "@tabler/icons-react";
-import { lazy, Suspense, useEffect, useState, type ReactElement } from "react";
+import { ActionIcon, Menu, Tabs } from "@mantine/core";
+import { IconChevronDown, IconRefresh } from "@tabler/icons-react";
+import { lazy, memo, Suspense, useEffect, type ReactElement } from "react";
 import type { Assessment } from "../../contract/assessment";
-import { numberFormat } from "../../contract/format";
 import { environments } from "../../contract/inventory";
-import type { ReportFormat } from "../../contract/report";
+import { isStale } from "../../contract/level";
 import { request } from "../api";
 import { useWords } from "../i18n/words";
+import { useClock } from "../parts/clock";
 import { ClusterSettings } from "../parts/cluster-settings";
 import { ContainedView } from "../parts/contained-view";
 import { EnvironmentTag } from "../parts/environment-tag";
 import { EvidenceDrawer } from "../parts/evidence-drawer";
-import { MuteMenu } from "../parts/mute-menu";
+import { Muted, MuteMenu } from "../parts/mute-menu";
+import { ReportMenu } from "../parts/report-menu";
 import { Read } from "../parts/time";
-import { useClock } from "../parts/clock";
-import { isStale } from "../../contract/level";
 import { pages, type Page, type Wanted } from "../state/place";
-import { ask, go, readCluster, saveReport, useStore } from "../state/store";
+import { ask, go, readCluster, useStore } from "../state/store";
 import { Overview } from "./cluster/overview";
-import { MomentBar } from "./cluster/past-moment";
 
 const ServersPage = lazy(() => import("./cluster/servers-page").then((file) => ({ default: file.ServersPage })));
 const DataPage = lazy(() => import("./cluster/data-page").then((file) => ({ default: file.DataPage })));
 const LogsView = lazy(() => import("./logs-view").then((file) => ({ default: file.LogsView })));
 const RecoveryView = lazy(() => import("./recovery/recovery-view").then((file) => ({ default: file.RecoveryView })));
+const MomentBar = lazy(() => import("./then/moment-bar").then((file) => ({ default: file.MomentBar })));
+const ClusterThen = lazy(() => import("./then/cluster-then").then((file) => ({ default: file.ClusterThen })));
 
 interface ClusterViewProps {
   readonly clusterId: string;
@@ -33,26 +33,30 @@ interface ClusterViewProps {
   readonly atMs: number | null;
 }
 
+/** Nothing here hears of a reading: its parts do, each of its own. */
 export function ClusterView({ clusterId, page, wanted, atMs }: ClusterViewProps): ReactElement {
   const { word } = useWords();
-  const assessment = useStore((state) => state.assessments[clusterId]);
   useEffect(() => void readCluster(clusterId), [clusterId]);
-  /** The overview is of then; logs only begin there. */
-  const thenMs = page === "overview" ? atMs : null;
-  const isOld = useClock((now) => assessment !== undefined && isStale(assessment, now));
-  if (assessment === undefined) return <FirstReading clusterId={clusterId} />;
+  const isRead = useStore(({ assessments }) => assessments[clusterId] !== undefined);
+  if (!isRead) return <FirstReading clusterId={clusterId} />;
+  const then = atMs === null ? {} : { atMs };
   return (
-    <EvidenceDrawer clusterId={clusterId}>
-      <Head assessment={assessment} isNow={thenMs === null} />
-      {thenMs !== null && <MomentBar clusterId={clusterId} atMs={thenMs} />}
+    <EvidenceDrawer clusterId={clusterId} atMs={atMs}>
+      <Head clusterId={clusterId} isNow={atMs === null} />
+      {atMs !== null && (
+        <Suspense>
+          <MomentBar atMs={atMs} look={(chosenMs) => ({ kind: "cluster", clusterId, page, atMs: chosenMs })} />
+        </Suspense>
+      )}
       <Tabs
         value={page}
-        onChange={(next) => go({ kind: "cluster", clusterId, page: pages.find((one) => one === next) ?? "overview" })}
+        onChange={(next) =>
+          go({ kind: "cluster", clusterId, page: pages.find((one) => one === next) ?? "overview", ...then })
+        }
         keepMounted={false}
-        classNames={{ root: "stack grow", panel: isOld && thenMs === null ? "stack grow old" : "stack grow" }}
+        classNames={{ root: "stack grow", panel: "stack grow" }}
       >
-        {/* Every other page is of now. */}
-        <Tabs.List display={thenMs === null ? undefined : "none"}>
+        <Tabs.List>
           {pages.map((one) => (
             <Tabs.Tab key={one} value={one}>
               {word(`ui/page-of.${one}`)}
@@ -62,7 +66,11 @@ export function ClusterView({ clusterId, page, wanted, atMs }: ClusterViewProps)
         <Tabs.Panel value={page}>
           <ContainedView of={`${clusterId} ${page}`}>
             <Suspense fallback={<p className="dim">{word("ui/loading")}</p>}>
-              <PageOf page={page} assessment={assessment} wanted={wanted} atMs={atMs} />
+              {atMs === null || page === "logs" ? (
+                <PageNow clusterId={clusterId} page={page} wanted={wanted} atMs={atMs} />
+              ) : (
+                <ClusterThen clusterId={clusterId} page={page} atMs={atMs} />
+              )}
             </Suspense>
           </ContainedView>
         </Tabs.Panel>
@@ -83,38 +91,58 @@ function FirstReading({ clusterId }: { readonly clusterId: string }): ReactEleme
   );
 }
 
-function Head({ assessment, isNow }: { readonly assessment: Assessment; readonly isNow: boolean }): ReactElement {
+interface HeadProps {
+  readonly clusterId: string;
+  readonly isNow: boolean;
+}
+
+const Head = memo(function Head({ clusterId, isNow }: HeadProps): ReactElement {
   const { word, has } = useWords();
-  const { clusterId, engine, members, takenAt, staleAfterMs } = assessment;
+  const name = useStore(({ assessments }) => assessments[clusterId]?.name ?? "");
+  const engine = useStore(({ assessments }) => assessments[clusterId]?.engine ?? "");
+  const count = useStore(({ assessments }) => assessments[clusterId]?.members.length ?? 0);
   return (
-    <div className="row between wraps">
-      <div className="row wraps grow">
-        <h1 style={{ overflowWrap: "anywhere" }}>{assessment.name}</h1>
-        <EnvironmentMenu clusterId={clusterId} />
-        <span className="dim">
-          {has(`${engine}/title`) ? word(`${engine}/title`) : engine}
-          {word("ui/comma")}
-          {word("ui/count-servers", { count: members.length })}
-        </span>
-      </div>
-      {isNow && (
-        <div className="row">
-          <Read takenAt={takenAt} staleAfterMs={staleAfterMs} />
-          <ActionIcon
-            variant="default"
-            aria-label={word("ui/refresh")}
-            title={word("ui/refresh")}
-            onClick={() => void ask(request("cluster:refresh", { clusterId }))}
-          >
-            <IconRefresh size={16} aria-hidden />
-          </ActionIcon>
-          <MuteMenu clusterId={clusterId} />
-          <ClusterSettings clusterId={clusterId} engine={engine} name={assessment.name} />
-          <ReportMenu clusterId={clusterId} />
+    <>
+      <div className="row between wraps">
+        <div className="row wraps grow">
+          <h1 style={{ overflowWrap: "anywhere" }}>{name}</h1>
+          <EnvironmentMenu clusterId={clusterId} />
+          <span className="dim">
+            {has(`${engine}/title`) ? word(`${engine}/title`) : engine}
+            {word("ui/comma")}
+            {word("ui/count-servers", { count })}
+          </span>
         </div>
-      )}
-    </div>
+        {isNow && (
+          <div className="row">
+            <LastRead clusterId={clusterId} />
+            <ActionIcon
+              variant="default"
+              aria-label={word("ui/refresh")}
+              title={word("ui/refresh")}
+              onClick={() => void ask(request("cluster:refresh", { clusterId }))}
+            >
+              <IconRefresh size={16} aria-hidden />
+            </ActionIcon>
+            <MuteMenu clusterId={clusterId} />
+            <ClusterSettings clusterId={clusterId} engine={engine} name={name} />
+            <ReportMenu clusterId={clusterId} />
+          </div>
+        )}
+      </div>
+      {isNow && <MutedNow clusterId={clusterId} />}
+    </>
   );
+});
+
+function LastRead({ clusterId }: { readonly clusterId: string }): ReactElement {
+  const takenAt = useStore(({ assessments }) => assessments[clusterId]?.takenAt ?? null);
+  const staleAfterMs = useStore(({ assessments }) => assessments[clusterId]?.staleAfterMs ?? 0);
+  return <Read takenAt={takenAt} staleAfterMs={staleAfterMs} />;
+}
+
+function MutedNow({ clusterId }: { readonly clusterId: string }): ReactElement {
+  return <Muted mute={useStore(({ fleet }) => fleet?.get(clusterId)?.mute ?? null)} />;
 }
 
 /** What the cluster is for, to be said by a click on what stands there. */
@@ -148,72 +176,25 @@ function EnvironmentMenu({ clusterId }: { readonly clusterId: string }): ReactEl
   );
 }
 
-const formats: readonly ReportFormat[] = ["html", "pdf", "md", "csv", "json"];
-
-const periods = [1, 7, 30, "last"] as const;
-
-function ReportMenu({ clusterId }: { readonly clusterId: string }): ReactElement {
-  const { word, language } = useWords();
-  const [days, setDays] = useState<(typeof periods)[number]>(periods[0]);
-  const [isAnonymous, setAnonymous] = useState(false);
-  const lengthOf = (one: (typeof periods)[number]): string =>
-    one === "last"
-      ? word("ui/report-since-last")
-      : numberFormat(language, { style: "unit", unit: "day", unitDisplay: "long" }).format(one);
+function PageNow({ clusterId, ...shown }: ClusterViewProps): ReactElement | null {
+  const assessment = useStore(({ assessments }) => assessments[clusterId]);
+  const isOld = useClock((now) => assessment !== undefined && isStale(assessment, now));
+  if (assessment === undefined) return null;
   return (
-    <Menu>
-      <Menu.Target>
-        <Button variant="default" leftSection={<IconFileText size={14} aria-hidden />}>
-          {word("ui/report")}
-        </Button>
-      </Menu.Target>
-      <Menu.Dropdown>
-        <Menu.Label>{word("ui/report-period")}</Menu.Label>
-        {periods.map((one) => (
-          <Menu.Item
-            key={one}
-            role="menuitemradio"
-            aria-checked={days === one}
-            closeMenuOnClick={false}
-            rightSection={days === one ? <IconCheck size={14} aria-hidden /> : null}
-            onClick={() => setDays(one)}
-          >
-            {lengthOf(one)}
-          </Menu.Item>
-        ))}
-        <Menu.Divider />
-        <Menu.Item
-          role="menuitemcheckbox"
-          aria-checked={isAnonymous}
-          closeMenuOnClick={false}
-          rightSection={isAnonymous ? <IconCheck size={14} aria-hidden /> : null}
-          title={word("ui/report-anonymous.help")}
-          onClick={() => setAnonymous(!isAnonymous)}
-        >
-          {word("ui/report-anonymous")}
-        </Menu.Item>
-        <Menu.Divider />
-        {formats.map((format) => (
-          <Menu.Item key={format} onClick={() => void saveReport(clusterId, format, days, isAnonymous)}>
-            {word(`ui/export-${format}`)}
-          </Menu.Item>
-        ))}
-      </Menu.Dropdown>
-    </Menu>
+    <div className={isOld ? "stack grow old" : "stack grow"}>
+      <PageOf assessment={assessment} {...shown} />
+    </div>
   );
 }
 
-interface PageOfProps {
-  readonly page: Page;
+interface PageOfProps extends Omit<ClusterViewProps, "clusterId"> {
   readonly assessment: Assessment;
-  readonly wanted: Wanted | null;
-  readonly atMs: number | null;
 }
 
 function PageOf({ page, assessment, wanted, atMs }: PageOfProps): ReactElement {
   switch (page) {
     case "overview":
-      return <Overview assessment={assessment} atMs={atMs} />;
+      return <Overview assessment={assessment} atMs={null} />;
     case "servers":
       return <ServersPage assessment={assessment} />;
     case "data":

@@ -1,17 +1,57 @@
-import { Button } from "@mantine/core";
-import { useEffect, type ReactElement } from "react";
+import { Alert, Button } from "@mantine/core";
+import { useEffect, useState, type ReactElement } from "react";
 import { ifHostStops, verdictOf, type HostStop } from "../../contract/host-stop";
 import { levelOf } from "../../contract/level";
+import type { Sentence } from "../../contract/sentence";
+import { request } from "../api";
 import { useActWords } from "../i18n/act-words";
 import { useWords } from "../i18n/words";
 import { useNow } from "../parts/clock";
 import { EnvironmentTag } from "../parts/environment-tag";
 import { LevelSign } from "../parts/level-sign";
-import { go, readCluster, useStore } from "../state/store";
+import { ask, go, readCluster, useStore } from "../state/store";
+import { HostMaintenance } from "./host-maintenance";
+import { HostPlanView, type PlannedHost } from "./host-plan";
 import { RiskText } from "./recovery/offers";
 
 /** Before maintenance: what the stop of a host would mean for every cluster that has servers there, and what to do first. */
 export function HostView({ node }: { readonly node: string }): ReactElement {
+  const { word, said } = useWords();
+  const isReadOnly = useStore((state) => state.preferences.readOnly);
+  const [planned, setPlanned] = useState<PlannedHost | "asked" | null>(null);
+  const [problem, setProblem] = useState<Sentence | null>(null);
+
+  async function draw(way: PlannedHost["way"]): Promise<void> {
+    setPlanned("asked");
+    const plan = await ask(request("maintenance:plan", { node, way }));
+    setPlanned(plan === null ? null : { plan, way });
+  }
+  function close(why: Sentence | null): void {
+    setPlanned(null);
+    setProblem(why);
+  }
+
+  if (planned !== null && planned !== "asked") return <HostPlanView node={node} {...planned} close={close} />;
+  const buttonOf: StopProps["buttonOf"] = (way) => (
+    <Button disabled={isReadOnly} loading={planned === "asked"} onClick={() => void draw(way)}>
+      {word(`ui/host-plan.${way}`, { node })}…
+    </Button>
+  );
+  return (
+    <>
+      {problem !== null && <Alert color="orange">{said(problem)}</Alert>}
+      <IfItStops node={node} buttonOf={buttonOf} />
+    </>
+  );
+}
+
+interface StopProps {
+  readonly node: string;
+  /** What asks for one plan over all clusters. */
+  readonly buttonOf: (way: PlannedHost["way"]) => ReactElement;
+}
+
+function IfItStops({ node, buttonOf }: StopProps): ReactElement {
   const { word } = useWords();
   const now = useNow();
   const assessments = useStore((state) => state.assessments);
@@ -27,13 +67,10 @@ export function HostView({ node }: { readonly node: string }): ReactElement {
   const known = concerned.split("\n").map((clusterId) => assessments[clusterId]);
   // Before all of them are there nothing may be called harmless.
   if (concerned !== "" && known.includes(undefined)) return <p className="dim">{word("ui/loading")}</p>;
-  const stops = ifHostStops(
-    known.filter((one) => one !== undefined),
-    node,
-    now,
-  );
+  const assessed = known.filter((one) => one !== undefined);
+  const stops = ifHostStops(assessed, node, now);
   const first = stops.flatMap((stop) => stop.first.map((act) => ({ act, stop })));
-  const level = levelOf(stops);
+  const level = stops.length === 0 ? "unknown" : levelOf(stops);
   return (
     <>
       <div>
@@ -45,9 +82,13 @@ export function HostView({ node }: { readonly node: string }): ReactElement {
           </span>
         </p>
       </div>
+      {stops.length > 0 && <p className="dim small">{word("assess/may-stop.by-name")}</p>}
       {first.length > 0 && (
         <section className="card">
-          <h2 style={{ padding: "10px 14px 4px" }}>{word("ui/stop-host.first")}</h2>
+          <div className="row between" style={{ padding: "10px 14px 6px" }}>
+            <h2>{word("ui/stop-host.first")}</h2>
+            {buttonOf("away")}
+          </div>
           <div className="acts">
             {first.map(({ act, stop }) => (
               <First key={`${stop.clusterId} ${act.action} ${act.target}`} act={act} stop={stop} />
@@ -55,6 +96,7 @@ export function HostView({ node }: { readonly node: string }): ReactElement {
           </div>
         </section>
       )}
+      {stops.length > 0 && <HostMaintenance node={node} assessments={assessed} planBack={buttonOf("back")} />}
       {stops.map((stop) => (
         <OfCluster key={stop.clusterId} stop={stop} />
       ))}

@@ -13,7 +13,7 @@ import {
   Title,
 } from "@mantine/core";
 import { useDidUpdate } from "@mantine/hooks";
-import { useDeferredValue, useRef, useState, type ReactElement, type ReactNode } from "react";
+import { useRef, useState, type ReactElement, type ReactNode } from "react";
 import {
   importFormats,
   type HostChange,
@@ -32,11 +32,11 @@ import { changesOf, shownLogin } from "./import-hosts-model";
 /** From a file to kept hosts: what it would change is shown first, and only accepting it changes anything. */
 export function ImportHosts({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
   const { word } = useWords();
-  // Loaded late, it may be open from its first moment; it notes where the cursor was, to give it back, only when it turns open.
-  const isShown = useDeferredValue(isOpen, false);
   return (
     <Modal
-      opened={isShown}
+      opened={isOpen}
+      // Loaded late, it cannot know where the cursor was: who opens it gives it back.
+      returnFocus={false}
       onClose={close}
       title={word("ui/import")}
       size="min(72rem, 92vw)"
@@ -56,7 +56,7 @@ function Import(): ReactElement {
   const [refusal, setRefusal] = useState<Sentence | null>(null);
   const [work, setWork] = useState<"reading" | "accepting" | null>(null);
   const chooser = useRef<HTMLButtonElement>(null);
-  // A button at work cannot hold the cursor; whoever works by keyboard finds it here again. Not at first: the dialog then notes where from.
+  // A button at work cannot hold the cursor; whoever works by keyboard finds it here again.
   useDidUpdate(() => {
     if (work === null) chooser.current?.focus({ preventScroll: true });
   }, [work]);

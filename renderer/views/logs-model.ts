@@ -7,12 +7,19 @@ export interface LogFilter {
   readonly onlyExplained: boolean;
 }
 
+/** Pure. A daemon that misses another writes forty such lines a second, which would bury what all others say. */
+export function isHiddenFrame({ text, explanation }: LogLine, filter: LogFilter): boolean {
+  if (filter.member !== null || filter.text !== "" || filter.onlyExplained || explanation !== null) return false;
+  return /^\s+(?:at [^\s(]+\(.*\)|\.\.\. \d+ more$)/.test(text);
+}
+
 /** Pure. The lines a person wants to see, newest first. */
 export function linesFor(lines: readonly LogLine[], filter: LogFilter): readonly LogLine[] {
   const wanted = filter.text.toLowerCase();
   return lines
     .filter(
       (line) =>
+        !isHiddenFrame(line, filter) &&
         (filter.member === null || line.member === filter.member) &&
         (!filter.onlyExplained || line.explanation !== null) &&
         (wanted === "" || line.text.toLowerCase().includes(wanted)),

@@ -6,11 +6,21 @@ import type { Assessment } from "../../contract/assessment";
 import { dateOf, formatUnit } from "../../contract/format";
 import type { LogLine, Logs } from "../../contract/logs";
 import { visible } from "../../contract/visible";
+import { useFilterKey } from "../finding/keys";
 import { useWords } from "../i18n/words";
 import { useClock } from "../parts/clock";
 import { LevelBadge } from "../parts/level-badge";
 import { clockTime, preciseTime } from "../parts/time-model";
-import { linesFor, newSince, notFollowed, notReadBackTo, placeOf, withoutTime, type LogFilter } from "./logs-model";
+import {
+  isHiddenFrame,
+  linesFor,
+  newSince,
+  notFollowed,
+  notReadBackTo,
+  placeOf,
+  withoutTime,
+  type LogFilter,
+} from "./logs-model";
 import { useLogs } from "./use-logs";
 
 interface LogsViewProps {
@@ -26,11 +36,14 @@ export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
   const mostLines = atMs === null ? 2_000 : 5_000;
   const { logs, isReading, readAgain, readings } = useLogs(assessment.clusterId, isLive, mostLines);
   const [filter, setFilter] = useState<LogFilter>({ member: null, text: "", onlyExplained: false });
+  const field = useRef<HTMLInputElement>(null);
+  useFilterKey(field);
   const shown = linesFor(logs?.lines ?? [], filter);
   return (
     <Stack>
       <Group align="end">
         <TextInput
+          ref={field}
           label={word("ui/log-filter")}
           value={filter.text}
           onChange={(event) => setFilter({ ...filter, text: event.currentTarget.value })}
@@ -74,8 +87,11 @@ export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
             {reason === null ? "" : said(reason)} {command !== "" && <Code>{visible(command)}</Code>}
           </Alert>
         ))}
-      {logs === null && isReading && <Loader aria-label={word("ui/loading")} />}
+      {logs === null && isReading && <Loader role="status" aria-label={word("ui/loading")} />}
       {logs !== null && <Limits logs={logs} atMs={atMs} isLive={isLive} />}
+      {logs?.lines.some((line) => isHiddenFrame(line, filter)) === true && (
+        <Text size="sm">{word("ui/log-frames-hidden")}</Text>
+      )}
       {logs !== null && shown.length === 0 && <Text>{word("ui/log-none")}</Text>}
       {shown.length > 0 && <Lines key={JSON.stringify([readings, filter])} lines={shown} atMs={atMs} />}
     </Stack>
@@ -119,6 +135,8 @@ function Lines({ lines: all, atMs }: LinesProps): ReactElement {
   const lines = held ?? all;
   const news = newSince(held?.[0], all);
   const wanted = atMs === null ? null : placeOf(lines, atMs);
+  const oldest = lines.findLast(({ at }) => at !== null)?.at ?? null;
+  const isOfToday = useClock((now) => oldest === null || preciseTime(oldest, now).length <= "00:00:00.000".length);
   const memberWidth = Math.min(22, Math.max(...lines.map(({ member }) => member.length)) + 2);
   const rows = useVirtualizer({
     count: lines.length,
@@ -145,7 +163,7 @@ function Lines({ lines: all, atMs }: LinesProps): ReactElement {
           if (scrollTop > 0 !== (held !== null)) setHeld(scrollTop > 0 ? all : null);
         }}
         className="log-lines"
-        style={{ "--member-width": `${memberWidth}ch` } as CSSProperties}
+        style={{ "--member-width": `${memberWidth}ch`, "--time-width": isOfToday ? "80px" : "155px" } as CSSProperties}
         role="log"
         tabIndex={0}
         aria-label={word("ui/logs")}
@@ -174,6 +192,7 @@ function Lines({ lines: all, atMs }: LinesProps): ReactElement {
 function Line({ line }: { readonly line: LogLine }): ReactElement {
   const { word, has, language } = useWords();
   const at = dateOf(line.at ?? Number.NaN)?.getTime();
+  const time = useClock((now) => (at === undefined ? "" : preciseTime(at, now)));
   const { explanation } = line;
   return (
     <>
@@ -183,7 +202,7 @@ function Line({ line }: { readonly line: LogLine }): ReactElement {
         className="log-time"
         title={at === undefined ? at : formatUnit(at, "instant", language)}
       >
-        {at === undefined ? "" : preciseTime(at)}
+        {time}
       </Text>
       <Text size="xs" fw={600} className="log-member">
         {line.member}

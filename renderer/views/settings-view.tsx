@@ -51,6 +51,13 @@ export function SettingsView(): ReactElement {
         checked={preferences.readOnly}
         onChange={(event) => change({ readOnly: event.currentTarget.checked })}
       />
+      <Switch
+        label={word("ui/by-itself.allowed")}
+        description={word("ui/by-itself.allowed-help")}
+        checked={preferences.automaticOff !== true}
+        disabled={preferences.readOnly}
+        onChange={(event) => change({ automaticOff: event.currentTarget.checked ? undefined : true })}
+      />
       <NotificationSettings preferences={preferences} change={change} />
       <HostKeysSettings />
       <KeptSecretsSettings />

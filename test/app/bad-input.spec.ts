@@ -15,6 +15,8 @@ let directory: string;
 let trouble: Trouble;
 
 test.beforeAll(async () => {
+  // A cluster starts, and then the app.
+  test.setTimeout(300_000);
   lab = await startEmbeddedCluster();
   directory = mkdtempSync(join(tmpdir(), "evenkeel-bad-app-"));
   trouble = makeTrouble(lab, directory);

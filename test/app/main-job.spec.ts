@@ -106,12 +106,16 @@ test("a past moment shows what was known then, and nothing to act on", async () 
   const outage = page.getByRole("listitem").filter({ hasText: "No server accepts writes. Gone: keel-1." });
   await outage.getByRole("button").first().click();
   await expect(page.getByText(/^As of \d\d:\d\d, not now$/)).toBeVisible();
-  await expect(page.getByRole("heading", { name: "Then: Critical" })).toBeVisible();
-  await expect(page.getByRole("listitem").filter({ hasText: /^keel-2standby$/ })).toBeVisible();
+  await expect(page.getByRole("heading", { name: /^No server accepts writes. Gone: keel-1./ })).toBeVisible();
+  await expect(page.getByRole("row", { name: /keel-2 standby/ })).toBeVisible();
   await expect(page.getByRole("button", { name: /^(Plan|Fail over|Restart|Bring)/ })).toHaveCount(0);
-  await expect(page.getByRole("tab")).toHaveCount(0);
   expect(await accessibilityProblems(page)).toEqual([]);
   await picture(page, "10-look-back");
+  await page.getByRole("tab", { name: "Recoveries" }).click();
+  await expect(page.getByText("No recovery was run from this desktop.")).toBeVisible();
+  await page.getByRole("button", { name: "All clusters then" }).click();
+  await expect(page.getByRole("heading", { name: "1 cluster is critical" })).toBeVisible();
+  await page.getByRole("button", { name: "Open", exact: true }).click();
   await page.getByRole("button", { name: "Back to now" }).click();
   await expect(page.getByRole("tab", { name: "Overview" })).toBeVisible();
 });
@@ -122,6 +126,7 @@ test("an event of the timeline leads to its lines in the logs", async () => {
   await page.getByRole("button", { name: "Log at this time: No server accepts writes. Gone: keel-1." }).click();
   await expect(page.locator(".log-line.wanted")).toBeInViewport();
   await picture(page, "10-log-lines");
+  await page.getByRole("button", { name: "Back to now" }).click();
 });
 
 /** Only the newest are shown at first, and a busy machine has many. */

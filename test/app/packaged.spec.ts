@@ -86,6 +86,7 @@ test("what is installed is what the project says: files, launcher, menu entry, f
   ]);
   expect(files).toContain("/out/main/core-process.cjs");
   expect(existsSync(`${opt}/resources/default_app.asar`)).toBe(false);
+  expect(existsSync(`${opt}/resources/evenkeel-watch.service`)).toBe(true);
   // No feed to update from, so nothing can be made to come from one.
   expect(existsSync(`${opt}/resources/app-update.yml`)).toBe(false);
 

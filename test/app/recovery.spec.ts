@@ -1,5 +1,6 @@
-import { expect, test, type Locator, type Page } from "@playwright/test";
+import { expect, test } from "@playwright/test";
 import { accessibilityProblems } from "./accessibility";
+import { tabTo } from "./keyboard";
 import { picture } from "./launch";
 import type { EmbeddedCluster } from "../lab/embedded/embedded-cluster";
 import { serverOf } from "../lab/embedded/postmaster";
@@ -79,16 +80,6 @@ test("the runs can be read in the dark", async () => {
   await picture(page, "23-runs-dark");
   expect(await accessibilityProblems(page)).toEqual([]);
 });
-
-/** As a person without a mouse gets there; what no Tab reaches fails. */
-async function tabTo(page: Page, wanted: Locator): Promise<void> {
-  await expect(wanted).toBeEnabled(patient);
-  for (let tabs = 0; tabs < 100; tabs += 1) {
-    if (await wanted.evaluate((one) => one === document.activeElement)) return;
-    await page.keyboard.press("Tab");
-  }
-  await expect(wanted).toBeFocused();
-}
 
 /** A backend that stands still: its server, told to stop, waits for it. Gives what lets it go on. */
 async function holdStop(lab: EmbeddedCluster): Promise<() => void> {

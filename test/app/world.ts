@@ -38,7 +38,7 @@ export async function addDemo(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Add a cluster" }).click();
   await page.getByLabel("One host of the cluster").fill("keel-1");
   await page.getByRole("button", { name: "Find the cluster" }).click();
-  await page.getByLabel("Name", { exact: true }).fill("demo");
+  await page.getByLabel("Name", { exact: true }).fill("demo", { timeout: 80_000 });
   await page.getByRole("button", { name: "Keep", exact: true }).click();
   await openDemo(page);
 }

@@ -2,17 +2,21 @@ import { spawnSync } from "node:child_process";
 import { cpus, loadavg, totalmem } from "node:os";
 import { benchCassandra } from "./cassandra";
 import { benchCycle } from "./cycle";
+import { benchHdfs } from "./hdfs";
 import { benchKafka } from "./kafka";
+import { benchKafkaCycle } from "./kafka-cycle";
 import { benchSoak } from "./soak";
+import { benchStart } from "./start";
 import { benchSweep } from "./sweep";
 import { benchWatch } from "./watch";
 import { benchWindow } from "./window";
 
 /**
- * `npm run bench [-- --hosts N] [-- --quick] [-- --soak N] [-- --window] [-- --kafka] [-- --cassandra]`: how fast a fleet is swept and what a PostgreSQL cycle
+ * `npm run bench [-- --hosts N] [-- --quick] [-- --soak N] [-- --window] [-- --kafka] [-- --cassandra] [-- --hdfs]`: how fast a fleet is swept and what a PostgreSQL cycle
  * costs, peers beside it in the same run; what a connection takes, and what stays behind after many of them; what the window costs, and what a
- * large Kafka cluster or a large ring of Cassandra costs to judge. With --soak it measures connections alone, with --window the window, with --kafka
- * and --cassandra those.
+ * large Kafka cluster, ring of Cassandra or HDFS costs to judge. With --soak it measures connections alone, with --window the window, with --kafka,
+ * --cassandra and --hdfs those. --kafka-cycle reads a real Kafka of the lab.
+ * --start measures the start of the app. `--watch HOSTS --minutes N` watches a fleet, and runs only when it is named.
  * As root it goes into a network of its own first, so that one SSH server can answer on a hundred loopback addresses and on no other.
  */
 async function bench(): Promise<void> {
@@ -28,15 +32,20 @@ async function bench(): Promise<void> {
   if (soaked !== null && (!Number.isInteger(soaked) || soaked < 1)) throw new Error("--soak takes a number of cycles");
   if (soaked !== null) return benchSoak(soaked);
   if (process.argv.includes("--window")) return benchWindow(isQuick ? 12 : 40);
+  if (process.argv.includes("--start")) return benchStart(isQuick ? 3 : 7);
   if (process.argv.includes("--watch")) return benchWatch(numberAfter("--watch"), numberAfter("--minutes"));
   if (process.argv.includes("--kafka")) return benchKafka(isQuick ? 2 : 9);
+  if (process.argv.includes("--kafka-cycle")) return benchKafkaCycle(isQuick ? 10 : 30);
   if (process.argv.includes("--cassandra")) return benchCassandra(isQuick ? 3 : 15);
+  if (process.argv.includes("--hdfs")) return benchHdfs(isQuick ? 3 : 15);
   await benchSweep(hosts, isQuick ? 9 : 25);
   await benchCycle(isQuick ? 10 : 30);
   await benchSoak(isQuick ? 50 : 500);
   await benchWindow(isQuick ? 12 : 40);
+  await benchStart(isQuick ? 3 : 7);
   await benchKafka(isQuick ? 2 : 9);
   await benchCassandra(isQuick ? 3 : 15);
+  await benchHdfs(isQuick ? 3 : 15);
 }
 
 function numberAfter(word: string): number {
@@ -49,12 +58,12 @@ function inOwnNetwork(): boolean {
   return process.env["EVENKEEL_BENCH_NETWORK"] === "own";
 }
 
-/** Runs this again in a network namespace in which there is nothing but loopback. */
+/** Runs this again in a network namespace in which there is nothing but loopback, and with mounts of its own. */
 function again(): number {
   const line = 'ip link set lo up && exec "$@"';
   const ended = spawnSync(
     "unshare",
-    ["--net", "sh", "-c", line, "sh", process.execPath, ...process.execArgv, ...process.argv.slice(1)],
+    ["--net", "--mount", "sh", "-c", line, "sh", process.execPath, ...process.execArgv, ...process.argv.slice(1)],
     {
       stdio: "inherit",
       env: { ...process.env, EVENKEEL_BENCH_NETWORK: "own" },

@@ -31,6 +31,11 @@ export async function benchCassandra(times: number): Promise<void> {
       await timed("to draw the ring, with what moves when a node joins or leaves", () => engine.consistency(snapshot)),
       await timed("to say what the end of each node would mean", () => engine.ifGone(snapshot, new Set())),
       await timed("to say what may fail, for each keyspace and level", () => engine.tolerance(snapshot)),
+      // A snapshot of its own each time: what was worked out for one is kept with it.
+      await timed("to say on whom each recovery may act", () => {
+        const fresh = { ...snapshot };
+        return engine.recoveries.map((recovery) => [recovery.objections(fresh), recovery.targets(fresh)]);
+      }),
       await timed("to preview which ranges move where when one leaves", () => decommissionNode.plan(snapshot, "n7")),
     ];
     console.log(`\nCassandra, ${nodeCount} nodes with ${tokensEach} tokens each, medians of ${times}:`);

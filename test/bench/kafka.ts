@@ -82,7 +82,13 @@ function membersOf(
       {
         member,
         node: member,
-        settings: { nodeId, isBroker, controllerPort: isBroker ? 0 : 9093, control: "systemd:kafka.service" },
+        settings: {
+          nodeId,
+          isBroker,
+          dataDirectory: "/var/lib/kafka",
+          controllerPort: isBroker ? 0 : 9093,
+          control: "systemd:kafka.service",
+        },
       },
     );
     const readings = Object.entries(probes(site)).map(([name, probe]) => {

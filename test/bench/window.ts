@@ -10,6 +10,7 @@ import { frameAt, inGallery } from "../gallery/open-gallery";
 import { fleetAround } from "../gallery/recorded-core";
 import { assessmentOfCase, clusterOfCase } from "../gallery/recorded-fleet";
 import { median } from "./measure";
+import { metric } from "./real-app";
 
 const shown = "redis-cluster/healthy";
 const other = "postgresql/healthy";
@@ -40,10 +41,11 @@ export async function benchWindow(times: number): Promise<void> {
     const hosts = clusterIds.reduce((sum, one) => sum + clusterOfCase(one).nodes.length, 0);
     console.log(`  fleet of ${clusterIds.length} clusters with ${hosts} hosts: first rows after ${tookMs} ms`);
 
+    // Not by the mouse: rows far below get their height when they come in sight, and move away under it.
     await page
-      .getByRole("row", { name: clusterOfCase(shown).name })
-      .first()
-      .click();
+      .getByRole("row")
+      .getByRole("button", { name: clusterOfCase(shown).name, exact: true })
+      .press("Enter");
     await page.getByRole("tab", { name: "Servers", exact: true }).waitFor();
     console.log(`  one of them open, processor time of the window, medians:`);
     for (const [what, clusterId] of [
@@ -136,11 +138,6 @@ function changed(clusterId: string, turn: number): Assessment {
       figures: other(one.figures, at),
     })),
   };
-}
-
-async function metric(cost: CDPSession, wanted: string): Promise<number> {
-  const { metrics } = await cost.send("Performance.getMetrics");
-  return metrics.find(({ name }) => name === wanted)?.value ?? Number.NaN;
 }
 
 async function leftBehind(

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, vi } from "vitest";
 import { runCommand } from "../../main/cli/command";
 import { commandIn } from "../../main/cli/commands";
 
@@ -35,6 +35,9 @@ describe("the command line, before any cluster", () => {
         "list",
         "login",
         "import",
+        "automatic",
+        "maintenance",
+        "watch",
         "verify-audit",
         "--version",
       ])
@@ -62,6 +65,27 @@ describe("the command line, before any cluster", () => {
     const { code, out } = await evenkeel(...argv);
     expect(code).toBe(3);
     expect(out[0]).toMatch(first);
+  });
+
+  it("watches until it is told to end, and not beside another that does", async () => {
+    const data = join(directory, "watched");
+    const lines: string[] = [];
+    let end = (): void => {};
+    const watch = (out: string[], untilEnded?: () => Promise<void>): Promise<number> =>
+      runCommand(["watch", "--data", data], {
+        version: "1.2.3",
+        standardDirectory: directory,
+        out: (line) => void out.push(line),
+        err: () => {},
+        ...(untilEnded && { untilEnded }),
+      });
+    const first = watch(lines, () => new Promise((resolve) => (end = resolve)));
+    await vi.waitFor(() => expect(lines).toEqual(["Watching 0 clusters."]), { timeout: 30_000 });
+    const others: string[] = [];
+    expect(await watch(others)).toBe(3);
+    expect(others[0]).toMatch(/^EVENKEEL UNKNOWN - /);
+    end();
+    expect(await first).toBe(0);
   });
 
   it("keeps what others call themselves in one line, and inert", async () => {

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { actsFor } from "../../contract/acts";
+import { actsFor, choiceFor } from "../../contract/acts";
 import { worstFirst } from "../../contract/findings";
 import { engines } from "../../main/engine/registry";
 import { catalogues } from "../../main/core/catalogue";
 import { assessCase } from "../engine/judged";
 
-function actsOf(engine: string, name: string): readonly string[] {
+function actsOf(engine: string, name: string, of = actsFor): readonly string[] {
   const found = engines.find(({ id }) => id === engine)!;
   const { findings, recoveries } = found.open((opened) => assessCase(opened, name));
-  return actsFor(worstFirst(findings)[0]!, findings, recoveries).map(
+  return of(worstFirst(findings)[0]!, findings, recoveries).map(
     ({ action, target, objections }) => `${objections.length === 0 ? "" : "not "}${action.split("/")[1]} ${target}`,
   );
 }
@@ -16,6 +16,7 @@ function actsOf(engine: string, name: string): readonly string[] {
 describe("what helps against a finding", () => {
   it("stands first where it can be done, the others after it with their reasons", () => {
     expect(actsOf("postgresql", "primary-killed")).toEqual([
+      "start-primary pg-1",
       "failover pg-2",
       "failover-on-attestation pg-2",
       "not rejoin-as-standby pg-1",
@@ -23,8 +24,13 @@ describe("what helps against a finding", () => {
       "not rebuild-from-primary pg-1",
       "not point-at-primary pg-2",
     ]);
-    expect(actsOf("postgresql", "standby-stopped")[0]).toBe("rejoin-as-standby pg-3");
+    expect(actsOf("postgresql", "standby-stopped")[0]).toBe("start-standby pg-3");
     expect(actsOf("redis-cluster", "master-killed")[0]).toBe("forced-failover r5");
+  });
+
+  it("is narrowed to a choice without what may lose data beside a safe way, and without what comes later", () => {
+    expect(actsOf("postgresql", "primary-killed", choiceFor)).toEqual(["start-primary pg-1", "failover pg-2"]);
+    expect(actsOf("redis-cluster", "majority-killed", choiceFor).join()).toMatch(/(?<!not )takeover/);
   });
 
   it("is nothing where the finding is a doubt", () => {

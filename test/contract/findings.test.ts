@@ -1,6 +1,8 @@
 import { expect, it } from "vitest";
-import { explainedBy, wantsAnotherLook, worstFirst } from "../../contract/findings";
+import { chainUnder, explainedBy, wantsAnotherLook, worstFirst } from "../../contract/findings";
 import type { Finding, FindingCode } from "../../contract/health";
+import { kafka } from "../../main/engine/kafka";
+import { assessCase } from "../engine/judged";
 
 const finding = (code: FindingCode, by: FindingCode | null): Finding => ({
   code,
@@ -44,4 +46,12 @@ it("looks again at once at what turned critical, and at a silence that is new", 
   expect(wantsAnotherLook(silent, [])).toBe(true);
   expect(wantsAnotherLook(silent, silent)).toBe(false);
   expect(wantsAnotherLook([finding("x/Stopped", null)], [])).toBe(false);
+});
+
+it("begins a chain with the server that is gone, unless something else was seen before", () => {
+  const { findings } = kafka.open((opened) => assessCase(opened, "last-copy-killed"));
+  const first = (all: readonly Finding[]): string | undefined => chainUnder(worstFirst(all)[0]!, all)[0]?.code;
+  expect(first(findings)).toBe("kafka/ServerStopped");
+  const lacking = "kafka/PartitionsLackReplicas";
+  expect(first(findings.map((one) => (one.code === lacking ? { ...one, firstSeenAt: -1 } : one)))).toBe(lacking);
 });

@@ -38,7 +38,7 @@ it("tells what the stop of a host means for all of a cluster's servers there, an
       ],
       "hdfs": [
         "ok",
-        "h1:datanode: ok: its blocks are copied from the others",
+        "h1:datanode: ok: at least 7 blocks stay under-replicated until it is back: no DataNode is left to copy to",
         "h1:journalnode: ok: the others go on",
         "h1:namenode: ok: h2:namenode takes over by itself",
         "h1:zkfc: ok: h2:namenode takes over by itself",

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { topologyOf } from "../../contract/topology-of";
 import { engines } from "../../main/engine/registry";
+import { worstOf } from "../../renderer/parts/topology-model";
 import { assessCase } from "../engine/judged";
 
 /** `a→b` flows, `a✗b` is cut, `a?b` cannot be told; who would take over has a star. */
@@ -24,8 +25,16 @@ describe("who copies from whom", () => {
     ["postgresql", "two-primaries", ["pg-1", "pg-2", "pg-3"]],
     ["redis-cluster", "master-killed", ["r1,r5* r1✗r5", "r2,r6* r2→r6", "r3,r4* r3→r4"]],
     ["patroni", "one-node-silent", ["t1,t2,t3 t1?t2 t1→t3"]],
+    ["kafka", "healthy", ["q1,q2,q3 q1→q2 q1→q3", "k1,k2,k3"]],
+    ["kafka", "quorum-lost", ["q1,q2,q3", "k1,k2,k3"]],
+    ["yarn", "healthy", ["y1:resourcemanager,y2:resourcemanager", "y1:nodemanager,y2:nodemanager,y3:nodemanager"]],
+    ["cassandra", "node-killed", ["cs1,cs2,cs3"]],
     ["etcd", "quorum-lost", ["e1", "e2", "e3"]],
   ])("is told of %s, %s", (engine, name, expected) => expect(drawn(engine, name)).toEqual(expected));
+
+  it("leaves out those that are well where not all can be drawn", () => {
+    expect(worstOf([1, 2, 3, 4], 2, (one) => (one === 4 ? "critical" : "ok"))).toEqual([1, 4]);
+  });
 
   it("has every member once, also those that were not read", () => {
     for (const engine of engines)

@@ -1,17 +1,21 @@
 import { expect, it } from "vitest";
 import type { Cluster } from "../../contract/inventory";
+import type { Mute } from "../../contract/mutes";
 import { standardPreferences } from "../../contract/preferences";
 import { sentence } from "../../contract/sentence";
 import { alarmWords, createAlarms, isQuietNow } from "../../main/core/alarms";
 import { attentionOf } from "../../main/core/attention";
 import { catalogues } from "../../main/core/catalogue";
+import { muteAt, withMute } from "../../main/core/mutes";
 import { summaryOf } from "../../main/core/summary";
 import { withFinding } from "../store/assessments";
 
 const cluster: Cluster = { clusterId: "one", name: "db", engine: "postgresql", nodes: [], members: [], addedAt: 0 };
 
+const never = (): boolean => false;
+
 it("calls once for what turned critical and once for its end, and never for a doubt", () => {
-  const alarms = createAlarms(() => false);
+  const alarms = createAlarms(never, never);
   const levels = [
     null,
     "unknown",
@@ -29,7 +33,7 @@ it("calls once for what turned critical and once for its end, and never for a do
 });
 
 it("does not call for one look alone, nor on what was read before the desktop slept", () => {
-  const alarms = createAlarms(() => false);
+  const alarms = createAlarms(never, never);
   const seen = withFinding(0, "critical");
   const once = seen.findings.map((one) => ({ ...one, reason: sentence("assess/seen-once.reason") }));
   expect(alarms({ ...seen, findings: once })).toBeNull();
@@ -39,24 +43,50 @@ it("does not call for one look alone, nor on what was read before the desktop sl
 
 it("tells what began in quiet hours when they are over, if it is still so", () => {
   let isQuiet = true;
-  const alarms = createAlarms(() => isQuiet);
+  const alarms = createAlarms(() => isQuiet, never);
   expect(alarms(withFinding(0, "critical"))).toBeNull();
   isQuiet = false;
   const alarm = alarms(withFinding(5_000, "critical"));
   expect(alarm && alarmWords(alarm, catalogues.en, "en")).toMatchObject({ clusterId: "one", title: "db is critical" });
 });
 
+it("calls anew when a mute ends and it is still so", () => {
+  let isMuted = false;
+  const alarms = createAlarms(never, () => isMuted);
+  expect(alarms(withFinding(0, "critical"))?.kind).toBe("critical");
+  isMuted = true;
+  expect(alarms(withFinding(5_000, "critical"))).toBeNull();
+  isMuted = false;
+  expect(alarms(withFinding(10_000, "critical"))?.kind).toBe("critical");
+});
+
+it("a mute ends by itself, when it is taken back and when another one begins, and is kept for the report", () => {
+  const mute = (fromMs: number, untilMs: number): Mute => ({
+    clusterId: "one",
+    fromMs,
+    untilMs,
+    operator: "ops",
+    reason: "INC-1",
+  });
+  const first = withMute([], "one", mute(0, 1_000), 0);
+  expect([muteAt(first, "one", 999), muteAt(first, "one", 1_000), muteAt(first, "two", 0)]).toEqual([
+    mute(0, 1_000),
+    null,
+    null,
+  ]);
+  const second = withMute(first, "one", mute(500, 2_000), 500);
+  expect(second).toEqual([mute(500, 2_000), mute(0, 500)]);
+  expect(withMute(second, "one", null, 600)).toEqual([mute(500, 600), mute(0, 500)]);
+});
+
 it.each([
   ["without quiet hours", {}, 0, false],
   ["switched off", { notifies: false }, 0, true],
-  ["muted until later", { muted: { one: 2_000 } }, 0, true],
-  ["muted until earlier", { muted: { one: 500 } }, 0, false],
-  ["another muted", { muted: { two: 2_000 } }, 0, false],
   ["before midnight", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 1_400, true],
   ["after midnight", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 419, true],
   ["in the morning", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 420, false],
 ])("is quiet %s: %j at minute %i: %s", (_when, given, minute, isQuiet) => {
-  expect(isQuietNow({ ...standardPreferences, ...given }, "one", 1_000, minute)).toBe(isQuiet);
+  expect(isQuietNow({ ...standardPreferences, ...given }, minute)).toBe(isQuiet);
 });
 
 it.each([

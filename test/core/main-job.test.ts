@@ -5,6 +5,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/assessment";
 import type { Gives, RequestName, Takes } from "../../contract/channels";
+import { changedSince } from "../../contract/maintenance";
 import type { PlanAnswer, RunRecord } from "../../contract/recovery";
 import type { Report } from "../../contract/report";
 import { runCommand } from "../../main/cli/command";
@@ -86,6 +87,17 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     }
   }
 
+  async function evenkeel(...argv: readonly string[]): Promise<readonly [number, ...string[]]> {
+    const out: string[] = [];
+    const code = await runCommand([...argv, "--data", directory, "--ssh-config", lab.sshConfigPath], {
+      version: "0.0.0",
+      standardDirectory: directory,
+      out: (line) => void out.push(line),
+      err: (line) => void out.push(line),
+    });
+    return [code, ...out];
+  }
+
   const codes = (assessment: Assessment): readonly string[] => assessment.findings.map(({ code }) => code);
   const roles = (assessment: Assessment): readonly unknown[] =>
     assessment.members.map(({ member, role }) => [member, role.state === "known" ? role.value : "missing"]);
@@ -120,28 +132,27 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
   });
 
   it("tells on the command line whether a host may be stopped, and what to do first", async () => {
-    const mayStop = async (host: string): Promise<readonly [number, ...string[]]> => {
-      const out: string[] = [];
-      const code = await runCommand(["may-stop", host, "--data", directory, "--ssh-config", lab.sshConfigPath], {
-        version: "0.0.0",
-        standardDirectory: directory,
-        out: (line) => void out.push(line),
-        err: (line) => void out.push(line),
-      });
-      return [code, ...out];
-    };
+    const mayStop = (host: string): ReturnType<typeof evenkeel> => evenkeel("may-stop", host);
     expect(await mayStop("keel-1")).toEqual([
       1,
       "EVENKEEL WARNING - keel-1: Hand its roles over first, then it can be stopped.",
       "demo: first: Switch over to keel-2",
       "[watch] demo: keel-1: writes stop until somebody fails over to keel-2",
+      "Clusters that know this host by another name are not counted.",
     ]);
     expect(await mayStop("keel-3")).toEqual([
       0,
       "EVENKEEL OK - keel-3: It can be stopped: clients go on.",
       "[ok] demo: keel-3: the others go on",
+      "Clusters that know this host by another name are not counted.",
     ]);
     expect((await mayStop("keel-4"))[0]).toBe(3);
+  });
+
+  it("puts a host in maintenance, from the command line", async () => {
+    const [code, line] = await evenkeel("maintenance", "keel-1", "--for", "2h", "--reason", "kernel update");
+    expect([code, line]).toEqual([0, expect.stringMatching(/^keel-1 is in maintenance until .*: kernel update$/)]);
+    expect(codes(await read())).toContain("assess/InMaintenance");
   });
 
   it("refuses a failover while there is a primary", async () => {
@@ -156,6 +167,20 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     expect((await lab.primary())?.name).toBe("keel-2");
     await ask("recovery:acknowledge", { runId: run.runId, note: "seen" });
     expect((await read()).findings.filter(({ level }) => level === "critical")).toEqual([]);
+  });
+
+  it("says after the maintenance what is not as it was, and how it becomes so again", async () => {
+    const [work] = await ask("maintenance:list", undefined);
+    const seen = await read();
+    expect(changedSince(work!, [seen])).toMatchObject([
+      {
+        member: "keel-1",
+        before: "postgresql/role.primary",
+        act: { action: "postgresql/switchover", target: "keel-1" },
+      },
+    ]);
+    expect(await ask("maintenance:end", { node: "keel-1" })).toEqual([]);
+    expect(codes(await read())).not.toContain("assess/InMaintenance");
   });
 
   it("says critical once the primary is killed, fails over to exactly one standby and lets the old one rejoin", async () => {

@@ -1,7 +1,7 @@
+import { EventEmitter, once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
 import type { Assessment } from "../../contract/assessment";
 import type { Gives, RequestName, Takes } from "../../contract/channels";
 import type { Cluster } from "../../contract/inventory";
@@ -43,6 +43,8 @@ export function openCore(sshConfigPath: string): OpenCore {
     watch: false,
     mayRecover: true,
   });
+  const events = new EventEmitter();
+  core.onEvent((name) => void events.emit(name));
 
   async function ask<N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>> {
     const reply = await core.handle(name, argument);
@@ -75,9 +77,10 @@ export function openCore(sshConfigPath: string): OpenCore {
       const typed = confirmation.kind === "type" ? confirmation.text : "";
       const begun = await ask("recovery:approve", { planId, fingerprint, typed, reason: "a test" });
       for (;;) {
+        const changed = once(events, "run:changed");
         const run = (await ask("recovery:runs", { clusterId })).find(({ runId }) => runId === begun.runId);
         if (run !== undefined && run.endedAt !== null) return run;
-        await pause(200);
+        await changed;
       }
     },
     close: async () => {

@@ -103,6 +103,16 @@ describe.skipIf(missing !== null)(`two desktops on one real cluster ${missing ??
     return readFileSync(join(directory, "postmaster.pid"), "utf8").split("\n").slice(0, 3).join(" ");
   };
 
+  it("one that is closed the moment its run ends keeps nobody out", async () => {
+    const leaving = openCore(lab.sshConfigPath);
+    const { clusterId } = await leaving.add("keel-1", "postgresql", "left at once");
+    expect((await leaving.recover(clusterId, "postgresql/restart-server", "keel-2")).state).toBe("done");
+    await leaving.close();
+    const [{ core, cluster }] = desks;
+    const wish = { clusterId: cluster.clusterId, action: "postgresql/restart-server", target: "keel-3" };
+    expect(JSON.stringify(await core.ask("recovery:plan", wish))).not.toContain("recovery/lease-held");
+  });
+
   it(`${restarts} times at once: one restarts its server, the other restarts none and is told by whom`, async () => {
     const standbys = ["keel-2", "keel-3"] as const;
     for (let round = 0; round < restarts; round += 1) {

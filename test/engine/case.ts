@@ -65,6 +65,7 @@ export function rawFile(directory: string, member: string, probe: string): strin
 
 /** What was expected of a case stays, and is held against the new recording. */
 export function writeCase(directory: string, recorded: RecordedCase, raws: ReadonlyMap<string, string>): void {
+  const neutral = neutralizer();
   const expectation = join(directory, "expected.json");
   const expected = existsSync(expectation) ? readFileSync(expectation) : null;
   rmSync(directory, { recursive: true, force: true });
@@ -82,11 +83,12 @@ export function writeCase(directory: string, recorded: RecordedCase, raws: Reado
 }
 
 /** Where this checkout stands, and what this machine is reached at, is no part of what a cluster answered. */
-function neutral(text: string): string {
+function neutralizer(): (text: string) => string {
   const own = new Set(execFileSync("/bin/sh", ["-c", addressesScript], { encoding: "utf8" }).split("\n"));
-  return text
-    .replaceAll(process.cwd(), neutralRoot)
-    .replace(/^address .*\n?/gm, (line) => (own.has(line.trimEnd()) ? "" : line));
+  return (text) =>
+    text
+      .replaceAll(process.cwd(), neutralRoot)
+      .replace(/^address .*\n?/gm, (line) => (own.has(line.trimEnd()) ? "" : line));
 }
 
 /** What stands in recordings for the folder they were made in. */

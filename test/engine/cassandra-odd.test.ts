@@ -1,13 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { actsFor } from "../../contract/acts";
+import { sentence, type Code } from "../../contract/sentence";
 import { cassandraHealth } from "../../main/engine/cassandra/health";
 import { cassandraProbes, type CassandraProbes } from "../../main/engine/cassandra/probes";
 import { parseKeyspaces } from "../../main/engine/cassandra/answers";
-import { repairKeyspace } from "../../main/engine/cassandra/recovery/repair";
+import { removeNode } from "../../main/engine/cassandra/recovery/remove-node";
 import { restartNode } from "../../main/engine/cassandra/recovery/restart";
 import { cassandraSettings } from "../../main/engine/cassandra/settings";
 import { snapshotCassandra } from "../../main/engine/cassandra/snapshot";
 import type { Engine, MemberReadings } from "../../main/engine/engine";
+import type { Liveness } from "../../main/engine/shared/process-liveness";
 import { ParseError } from "../../main/probe/probe";
 import { assessAltered, codesOf, offered as offeredBy } from "./altered";
 import { replay, type Alter } from "./case";
@@ -70,6 +72,23 @@ it("says that nobody serves where every node is gone, and not where one of them 
   expect(nobodyServes([unseen, ...others])).toEqual(["cassandra/not-all-seen"]);
 });
 
+it("calls no rows refused that nodes on the other side of a split may serve", () => {
+  const refused = (isSeen: boolean): readonly unknown[] => {
+    const members = recorded("rows-refused").map((one): Members[number] => {
+      if (isSeen || one.site.member === "cs1") return one;
+      const reason = sentence("ssh/unreachable");
+      const failed = { kind: "failed", reason, evidence: one.readings.local.evidence } as const;
+      return { ...one, readings: { ...one.readings, local: failed, liveness: failed } };
+    });
+    return cassandraHealth
+      .filter(({ code }) => code === "cassandra/RowsRefused")
+      .flatMap(({ find }) => find(snapshotCassandra(members)))
+      .map(({ cannotTell }) => cannotTell?.code);
+  };
+  expect(refused(true)).toEqual([undefined]);
+  expect(refused(false)).toEqual(["cassandra/not-all-seen"]);
+});
+
 describe("a stopped node that would bring deleted rows back", () => {
   const restart = "cassandra/restart-node cs3";
   const hintsSince =
@@ -107,6 +126,35 @@ describe("a stopped node that would bring deleted rows back", () => {
   });
 });
 
+describe("a node is removed from the ring", () => {
+  /** Why cs3 may not be removed where its own host and port say this; the others do not hear it. */
+  function objections(code: Code, liveness: Liveness | null): readonly string[] | undefined {
+    const members = recorded("node-killed").map((one): Members[number] => {
+      if (one.site.member !== "cs3") return one;
+      const { local, liveness: seen } = one.readings;
+      const failed = { kind: "failed", reason: sentence(code), evidence: local.evidence } as const;
+      const told = liveness === null ? failed : ({ kind: "value", value: liveness, evidence: seen.evidence } as const);
+      return { ...one, readings: { ...one.readings, local: failed, liveness: told } };
+    });
+    const target = removeNode.targets(snapshotCassandra(members)).find((one) => one.target === "cs3");
+    return target?.objections.map((one) => one.code);
+  }
+  const running = { kind: "running", pid: 7, isStopped: false, ageMs: 900_000 } as const;
+
+  it("where its host shows no process, or cannot be asked", () => {
+    expect(objections("ssh/dial-refused", { kind: "not-running" })).toEqual([]);
+    expect(objections("ssh/dial-refused", null)).toEqual([]);
+  });
+
+  it("not while it runs, be it cut off from the others, hung or refusing this login", () => {
+    const why = ["cassandra/not-proven-down"];
+    expect(objections("ssh/deadline", running)).toEqual(why);
+    expect(objections("ssh/deadline", { ...running, isStopped: true })).toEqual(why);
+    expect(objections("wire/login-refused", running)).toEqual(why);
+    expect(objections("wire/login-refused", null)).toEqual(why);
+  });
+});
+
 it("answers a schema that differs by restarting the node that is alone with it", () => {
   const seen = assessAltered("cassandra", "schemas-differ", (raw) => raw);
   const [finding] = seen.findings.filter(({ code }) => code === "cassandra/SchemasDiffer");
@@ -118,30 +166,25 @@ it("answers a schema that differs by restarting the node that is alone with it",
   expect(finding && actsFor(finding, seen.findings, seen.recoveries)[0]).toMatchObject({ target: alone[0]?.[0] });
 });
 
-it("goes on with a repair where it was stopped, and begins anew once every node has done its part", () => {
-  const takenAt = recorded("healthy")[0]?.readings.repairs.evidence.takenAt ?? 0;
-  const row = (begunAt: number): object => ({
-    keyspace_name: "shop",
-    table_names: ["orders"],
-    status: "success",
-    completed: true,
-    failure_cause: null,
-    state_init_timestamp: new Date(begunAt).toISOString().replace("T", " "),
-    options_preview_kind: "NONE",
-    options_subrange_repair: false,
-    options_data_centers: [],
-    options_hosts: [],
+it("restarts all nodes only at a level that every range keeps without any one of them", () => {
+  const levelsWith = (copies: string, alter: Alter = (raw) => raw): readonly string[] =>
+    offeredBy(
+      assessAltered("cassandra", "healthy", (raw, ...of) => alter(raw.replace('"dc1": "3"', copies), ...of)),
+    ).flatMap((one) => /^cassandra\/rolling-restart (.*)/.exec(one)?.[1] ?? []);
+  expect(levelsWith('"dc1": "3"')).toEqual(["QUORUM", "ONE"]);
+  expect(levelsWith('"dc1": "2"')).toEqual(["ONE"]);
+  // Two copies of three are left in all, and no majority in the data centre of the one that is away.
+  const twoCentres: Alter = (raw) => raw.replace('"dc1", "rack": "rack3"', '"dc2", "rack": "rack3"');
+  expect(levelsWith('"dc1": "2", "dc2": "1"', twoCentres)).toEqual(["QUORUM", "ONE"]);
+  expect(levelsWith('"dc1": "3"', (raw, probe) => (probe === "keyspaces" ? "?" : raw))).toEqual([]);
+});
+
+it("shows no heap, and says why, where JMX wants a login", () => {
+  const { members } = assessAltered("cassandra", "repair-interrupted", (raw, probe) =>
+    probe === "jvm" ? '{"error":"java.lang.SecurityException: Authentication failed! Credentials required"}' : raw,
+  );
+  expect(members[0]?.figures.find(({ name }) => name === "cassandra/figure.heap")?.figure).toMatchObject({
+    state: "missing",
+    reason: { code: "cassandra/jmx-refused" },
   });
-  const repairedBy = (done: readonly string[], agoMs = 1_000): readonly string[] => {
-    const engine = parts as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>;
-    const members = replay(engine, "healthy", (raw, probe, member) =>
-      probe === "repairs" && done.includes(member) ? JSON.stringify([row(takenAt - agoMs)]) : raw,
-    );
-    return repairKeyspace.plan(snapshotCassandra(members), "shop").steps.map(({ node }) => node);
-  };
-  expect(repairedBy([])).toEqual(["cs1", "cs2", "cs3"]);
-  expect(repairedBy(["cs1"])).toEqual(["cs2", "cs3"]);
-  expect(repairedBy(["cs1", "cs2", "cs3"])).toEqual(["cs1", "cs2", "cs3"]);
-  // The table was made since, so that what was repaired was another one of its name.
-  expect(repairedBy(["cs1"], 3_600_000)).toEqual(["cs1", "cs2", "cs3"]);
 });

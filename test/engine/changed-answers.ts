@@ -42,6 +42,10 @@ const cassandra = (finding: string, probe: string, ...figure: Changed["figure"])
   probe,
   figure,
 });
+const cassandraJvm = (finding: string, ...figure: Changed["figure"]): Changed => ({
+  ...cassandra(finding, "jvm", ...figure),
+  recording: "repair-interrupted",
+});
 const kafka = (finding: string, probe: string, ...figure: Changed["figure"]): Changed => ({
   finding: `kafka/${finding}`,
   recording: "healthy",
@@ -132,6 +136,9 @@ export const changedAnswers: readonly Changed[] = [
   { ...postgresql("ReplicaLagging", "write_bytes", 900_000_000), member: "pg-1" },
   cassandra("MessagesDropped", "inbound", /"expired_count": 0/g, '"expired_count": 40'),
   cassandra("TasksWaiting", "pools", /("name": "CompactionExecutor".*?"pending_tasks": )0/, "$1400"),
+  cassandraJvm("CompactionsBehind", /"Value":\d+/, '"Value":400'),
+  cassandraJvm("HeapFull", /"max":(\d+),"used":\d+/g, '"max":$1,"used":$1'),
+  cassandraJvm("PausesLong", /"CollectionTime":\d+/, '"CollectionTime":900000'),
   cassandra(
     "HintsOld",
     "hints",
@@ -145,6 +152,8 @@ export const changedAnswers: readonly Changed[] = [
   hdfs("BlocksMissing", inBean("MissingBlocks"), "$17"),
   hdfs("BlocksCorrupt", inBean("CorruptBlocks"), "$17"),
   hdfs("BlocksUnderReplicated", inBean("UnderReplicatedBlocks"), "$17"),
+  hdfs("BlocksMisplaced", /("CorruptReplicatedBlocks" : )/g, '"BadlyDistributedBlocks" : 7, $1'),
+  hdfs("HandlersBusy", /("(?:CallQueueLength|RpcQueueTimeAvgTime)" : )[\d.]+/g, "$1200"),
   hdfs("LastReplicas", inBean("HighestPriorityLowRedundancyReplicatedBlocks"), "$17"),
   hdfs("SpaceShort", inBean("CapacityRemaining"), "$1900000"),
   hdfs("CheckpointOld", inBean("LastCheckpointTime"), "$11700000000000"),

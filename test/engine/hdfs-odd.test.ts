@@ -3,17 +3,21 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { Engine, MemberReadings } from "../../main/engine/engine";
+import type { Engine, MemberReadings, Step } from "../../main/engine/engine";
 import { hdfsHealth } from "../../main/engine/hdfs/health";
 import { hdfsIfGone } from "../../main/engine/hdfs/if-gone";
 import type { NameNodeView } from "../../main/engine/hdfs/name-node";
-import { hdfsProbes, type HdfsProbes } from "../../main/engine/hdfs/probes";
+import { hdfsProbes, parseImage, type HdfsProbes } from "../../main/engine/hdfs/probes";
+import { bootstrapStandby } from "../../main/engine/hdfs/recovery/bootstrap";
+import { makeActive } from "../../main/engine/hdfs/recovery/by-hand";
 import { hdfsJudges } from "../../main/engine/hdfs/recovery/conditions";
 import { emptyDataNode, returnDataNode } from "../../main/engine/hdfs/recovery/decommission";
 import { failover } from "../../main/engine/hdfs/recovery/failover";
 import { restartDaemon } from "../../main/engine/hdfs/recovery/restart";
 import { hdfsSettings } from "../../main/engine/hdfs/settings";
 import { journalsInSync, snapshotHdfs, type HdfsSnapshot } from "../../main/engine/hdfs/snapshot";
+import { hdfsTolerance } from "../../main/engine/hdfs/tolerance";
+import { NotThere } from "../../main/probe/probe";
 import { replay } from "./case";
 
 type Members = readonly MemberReadings<typeof hdfsSettings, HdfsProbes>[];
@@ -282,4 +286,109 @@ it("raises no alarm for a DataNode that is switched off during its maintenance",
     );
   expect(away("In Service")).toEqual(["hdfs/DataNodeDead"]);
   expect(away("In Maintenance")).toEqual(["hdfs/DataNodeInMaintenance"]);
+});
+
+describe("failover controllers", () => {
+  /** The healthy recording, where the host of each of these is connected to no ZooKeeper. */
+  const cutOff = (gone: readonly string[], nameNodeAgeMs = 3_600_000): HdfsSnapshot =>
+    snapshotHdfs(
+      recorded("healthy").map((one): Members[number] => {
+        const { controller, liveness, nameNode } = one.readings;
+        if (nameNode !== undefined && liveness.kind === "value" && liveness.value.kind === "running") {
+          const aged = { ...liveness, value: { ...liveness.value, ageMs: nameNodeAgeMs } };
+          return { ...one, readings: { ...one.readings, liveness: aged } };
+        }
+        if (controller === undefined) return one;
+        const value = gone.includes(one.site.member) ? [] : ["198.18.1.71"];
+        const readings = {
+          ...one.readings,
+          zooKeepers: { kind: "value", value, evidence: controller.evidence } as const,
+        };
+        return { ...one, readings, previous: readings };
+      }),
+    );
+
+  it("that have lost ZooKeeper are told together, and nobody is counted on to take over", () => {
+    expect(found(cutOff([]))).toEqual([]);
+    const both = cutOff(["h1:zkfc", "h2:zkfc"]);
+    expect(found(both)).toEqual(["hdfs/NoZooKeeper"]);
+    expect(hdfsTolerance(both)[0]).toMatchObject({ has: 1, tolerates: 0 });
+    expect(failover.objections(both).map(({ code }) => code)).toEqual(["hdfs/no-session"]);
+  });
+
+  it("are given half a minute after the start of their NameNode, without which they take no part", () => {
+    expect(found(cutOff(["h1:zkfc", "h2:zkfc"], 10_000))).toEqual([]);
+  });
+});
+
+describe("NameNodes without failover controllers", () => {
+  const byHand = (states: Readonly<Record<string, string>>): HdfsSnapshot =>
+    snapshotHdfs(
+      recorded("healthy").map((one): Members[number] => {
+        const { nameNode, fencing, readiness } = one.readings;
+        if (nameNode?.kind !== "value" || fencing?.kind !== "value" || readiness?.kind !== "value") return one;
+        const state = states[one.site.node] ?? "standby";
+        const readings = {
+          ...one.readings,
+          nameNode: { ...nameNode, value: { ...nameNode.value, state } },
+          fencing: { ...fencing, value: { ...fencing.value, isAutomatic: false } },
+          readiness: { ...readiness, value: { state, notReady: null } },
+        };
+        return { ...one, readings };
+      }),
+    );
+  const methods = (steps: readonly Step[]): readonly string[] =>
+    steps.map(({ effect, node }) => `${node} ${effect.kind === "hadoop" ? effect.method : effect.kind}`);
+
+  it("are made active by a button where all stand by, and by none where one is active", () => {
+    const idle = byHand({});
+    expect(makeActive.objections(idle)).toEqual([]);
+    expect(methods(makeActive.plan(idle, "h2:namenode").steps)).toEqual(["h2 transitionToActive"]);
+    expect(makeActive.objections(byHand({ h1: "active" })).map(({ code }) => code)).toContain("hdfs/one-is-active");
+  });
+
+  it("hand over one after the other", () => {
+    const led = byHand({ h1: "active" });
+    expect(failover.objections(led)).toEqual([]);
+    expect(methods(failover.plan(led, "h2:namenode").steps)).toEqual([
+      "h1 transitionToStandby",
+      "h2 transitionToActive",
+    ]);
+  });
+});
+
+describe("a NameNode that is stopped and has no image of the file system", () => {
+  const lost = (hasImage: boolean): HdfsSnapshot =>
+    snapshotHdfs(
+      recorded("leader-killed").map((one): Members[number] => {
+        const { nameNode, liveness } = one.readings;
+        if (nameNode === undefined || nameNode.kind === "value") return one;
+        const settings = { ...one.site.settings, tool: "/usr/bin/hdfs", nameDirectories: "/data/1/name,/data/2/name" };
+        const image = { kind: "value", value: hasImage, evidence: liveness.evidence } as const;
+        return { ...one, site: { ...one.site, settings }, readings: { ...one.readings, image } };
+      }),
+    );
+
+  it("is told apart from one that only has to be started", () => {
+    expect(found(lost(true))).toEqual(["hdfs/NameNodeStopped"]);
+    expect(found(lost(false))).toEqual(["hdfs/NoImage"]);
+  });
+
+  it("is set up from the active one, and what another has is kept and warned of", () => {
+    const [target] = bootstrapStandby.targets(lost(false));
+    expect(target?.objections).toEqual([]);
+    const plans = [false, true].map((hasImage) => bootstrapStandby.plan(lost(hasImage), target?.target ?? ""));
+    expect(plans.map(({ warnings }) => warnings.map(({ code }) => code))).toEqual([[], ["hdfs/warning.has-image"]]);
+    const effect = plans[0]?.steps.at(-1)?.effect;
+    expect(effect?.kind === "run" ? effect.command.argv.slice(4) : []).toEqual([
+      ...["hdfs", "/etc/hadoop/conf", "/usr/bin/hdfs", "/data/1/name", "/data/2/name", "--"],
+      ...["systemctl", "start", "hadoop-hdfs-namenode.service"],
+    ]);
+  });
+
+  it("is looked at by its directories, and one that this login may not look into proves nothing", () => {
+    expect(parseImage("empty\nimage\n")).toBe(true);
+    expect(parseImage("empty\nempty\n")).toBe(false);
+    expect(() => parseImage("empty\nclosed\n")).toThrow(NotThere);
+  });
 });

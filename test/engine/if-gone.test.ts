@@ -35,9 +35,9 @@ it("says what the end of each server of a healthy cluster would mean", () => {
         "h1:journalnode: ok: the others go on",
         "h2:journalnode: ok: the others go on",
         "h3:journalnode: ok: the others go on",
-        "h1:datanode: ok: its blocks are copied from the others",
-        "h2:datanode: ok: its blocks are copied from the others",
-        "h3:datanode: ok: its blocks are copied from the others",
+        "h1:datanode: ok: at least 7 blocks stay under-replicated until it is back: no DataNode is left to copy to",
+        "h2:datanode: ok: at least 7 blocks stay under-replicated until it is back: no DataNode is left to copy to",
+        "h3:datanode: ok: at least 7 blocks stay under-replicated until it is back: no DataNode is left to copy to",
       ],
       "kafka": [
         "q1: ok: the others elect a new leader",
@@ -127,16 +127,16 @@ it("says it of clusters that have lost something already", () => {
         "h1:journalnode: ok: the others go on",
         "h2:journalnode: ok: the others go on",
         "h3:journalnode: ok: the others go on",
-        "h1:datanode: ok: its blocks are copied from the others",
-        "h2:datanode: ok: its blocks are copied from the others",
-        "h3:datanode: ok: its blocks are copied from the others",
+        "h1:datanode: ok: at least 7 blocks stay under-replicated until it is back: no DataNode is left to copy to",
+        "h2:datanode: ok: at least 7 blocks stay under-replicated until it is back: no DataNode is left to copy to",
+        "h3:datanode: ok: at least 7 blocks stay under-replicated until it is back: no DataNode is left to copy to",
       ],
       "kafka/member-killed": [
         "q1: ok: the others elect a new leader",
         "q2: ok: the others go on",
         "q3: ok: the others go on",
-        "k2: critical: 9 partitions take no more writes that wait for all replicas: orders-0, orders-1, orders-2, orders-3, orders-4, …",
-        "k3: critical: 9 partitions take no more writes that wait for all replicas: orders-0, orders-1, orders-2, orders-3, orders-4, …",
+        "k2: critical: 9 partitions of orders, payments would refuse writes with acks=all; consumer groups seen there: none",
+        "k3: critical: 9 partitions of orders, payments would refuse writes with acks=all; consumer groups seen there: none",
       ],
       "patroni/healthy-synchronous": [
         "t2: ok: t1 takes over by itself",
@@ -154,7 +154,7 @@ it("says it of clusters that have lost something already", () => {
       ],
       "patroni/store-lost": [],
       "postgresql/one-node-silent": [
-        "pg-1: watch: writes stop until somebody fails over to pg-3",
+        "pg-1: watch: writes stop, and a failover would be refused as things stand",
       ],
       "postgresql/primary-killed": [
         "pg-2: ok: pg-3 can still take over",
@@ -201,4 +201,37 @@ it("says of each engine that its cluster does not survive the end of all its ser
       return levelOf(opened.ifGone(snapshot, all));
     });
   expect(engines.filter((one) => without(one) !== "critical").map(({ id }) => id)).toEqual([]);
+});
+
+it("says of a leader how long the others would wait, what would be lost, and what stands in the way", () => {
+  const notes = (id: string, name: string): readonly string[] =>
+    engines
+      .filter((one) => one.id === id)
+      .flatMap((engine) => engine.open((opened) => assessCase(opened, name)).ifGone[0]?.notes ?? [])
+      .map((one) => say(catalogues.en, "en", one));
+  expect([
+    ...["patroni", "redis-cluster", "redis-sentinel", "postgresql"].map((id) => notes(id, "healthy")),
+    notes("postgresql", "one-node-silent"),
+  ]).toMatchInlineSnapshot(`
+    [
+      [
+        "If it falls silent, the others first wait up to 20 s.",
+        "The successor is caught up now.",
+      ],
+      [
+        "If it falls silent, the others first wait up to 3 s.",
+        "The successor is caught up now.",
+      ],
+      [
+        "If it falls silent, the others first wait up to 3 s.",
+        "The successor is caught up now.",
+      ],
+      [
+        "The successor is caught up now.",
+      ],
+      [
+        "It cannot be told whether one of these servers is a primary: pg-2.",
+      ],
+    ]
+  `);
 });

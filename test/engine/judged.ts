@@ -2,6 +2,7 @@ import type { Engine, MemberReadings, SettingFields } from "../../main/engine/en
 import type { Sentence } from "../../contract/sentence";
 import type { Assessment } from "../../contract/assessment";
 import { assess } from "../../main/assess/assess";
+import type { InMaintenance } from "../../main/assess/maintenance";
 import { hostEngine } from "../../main/engine/registry";
 import type { Probes } from "../../main/probe/probe";
 import { replay, type Alter } from "./case";
@@ -45,6 +46,7 @@ export function assessMembers<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   name: string,
   members: readonly MemberReadings<F, P>[],
+  inMaintenance?: InMaintenance,
 ): Assessment {
   return hostEngine.open((host) =>
     assess({
@@ -67,6 +69,7 @@ export function assessMembers<F extends SettingFields, P extends Probes, S>(
       takenAt: 0,
       tookMs: 0,
       staleAfter: () => 0,
+      ...(inMaintenance && { inMaintenance }),
     }),
   );
 }

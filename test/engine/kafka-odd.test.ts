@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { actsFor } from "../../contract/acts";
 import type { Engine, MemberReadings } from "../../main/engine/engine";
 import { kafkaHealth } from "../../main/engine/kafka/health";
 import { kafkaProbes, type KafkaProbes } from "../../main/engine/kafka/probes";
+import { electUnclean } from "../../main/engine/kafka/recovery/elect-unclean";
 import { kafkaJudges } from "../../main/engine/kafka/recovery/judges";
 import { restartServer } from "../../main/engine/kafka/recovery/restart";
 import { kafkaSettings } from "../../main/engine/kafka/settings";
@@ -121,4 +123,54 @@ describe("a consumer group that nobody is in any more, while messages come", () 
   it("falls behind where something still was: its consumers have just died, or commit without being in it", () => {
     expect(saidOf(left(1380))).toEqual([["kafka/GroupFallsBehind", "archive"]]);
   });
+});
+
+it.each([
+  ["VersionsDiffer", "m1", /("metadata.version","minVersion":\d+,"maxVersion":)21/, "$125"],
+  ["UpgradeNotFinalized", "m", /"maxVersionLevel":21/, '"maxVersionLevel":19'],
+  ["RackMissing", "m", /"rack":"rack-2"/, '"rack":null'],
+  ["FilesNearLimit", "m1", /^(usage \d+) \d+ \d+/, "$1 1000 1024"],
+])("names %s, and nothing else", (code, whose, was, is) => {
+  const alter: Alter = (raw, _probe, member) => (member.startsWith(whose) ? raw.replace(was, is) : raw);
+  expect(codesOf(assessAltered("kafka", "healthy-combined", alter))).toEqual([`kafka/${code}`]);
+});
+
+describe("a partition whose last replica in sync was killed", () => {
+  const killed = (change: (readings: Members[number]["readings"]) => Members[number]["readings"] = (same) => same) =>
+    snapshotKafka(
+      recorded("last-copy-killed").map((one) =>
+        one.site.member === "k1" ? { ...one, readings: change(one.readings) } : one,
+      ),
+    );
+
+  it("is answered by the start of that broker, and by nothing that loses messages", () => {
+    const { findings, recoveries } = assessAltered("kafka", "last-copy-killed", (raw) => raw);
+    const acts = actsFor(
+      findings.find(({ code }) => code === "kafka/PartitionsOffline")!,
+      findings,
+      recoveries,
+    );
+    expect(acts.map(({ action, target, objections }) => [action, target, ...objections])).toEqual([
+      ["kafka/restart-server", "k1"],
+    ]);
+  });
+
+  it("tells what an unclean election loses, and never that it is nothing", () => {
+    expect(electUnclean.plan(killed(), "notes").warnings[0]?.facts).toMatchObject({ messages: 7 });
+    const unread = killed((all) => ({ ...all, checkpoint: withValue(all.checkpoint, () => new Map()) }));
+    expect(electUnclean.plan(unread, "notes").warnings[0]?.code).toBe("kafka/warning.loses-unknown");
+  });
+
+  it("gets no unclean election while that broker is starting", () => {
+    const running = { kind: "running", pid: 7, isStopped: false, ageMs: 900 } as const;
+    const starting = killed((all) => ({ ...all, liveness: withValue(all.liveness, () => running) }));
+    expect(electUnclean.targets(starting)).toMatchObject([{ objections: [{ code: "kafka/may-come-back" }] }]);
+  });
+});
+
+it("names the consumer groups that would feel the end of a broker", () => {
+  const alone: Alter = (raw, probe) =>
+    probe === "layout" ? raw.replaceAll(/"isrNodes":\[[^\]]*\]/g, '"isrNodes":[1,2]') : raw;
+  const gone = assessAltered("kafka", "consumer-lag", alone).ifGone.find(({ member }) => member === "k1");
+  expect(gone?.outcome.facts).toMatchObject({ groups: "archive, billing" });
 });

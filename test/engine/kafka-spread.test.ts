@@ -1,14 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import {
-  emptied,
-  evened,
-  isUneven,
-  relieved,
-  type Move,
-  type Place,
-  type Placed,
-} from "../../main/engine/kafka/spread";
+import type { Move, Place, Placed } from "../../main/engine/kafka/board";
+import { racksOf as judgeRacks } from "../../main/engine/kafka/racks";
+import { demoted, emptied, evened, isUneven, relieved } from "../../main/engine/kafka/spread";
 
 const lots = 1e15;
 
@@ -106,7 +100,7 @@ describe("emptying a dead broker whose rack nobody tells", () => {
 });
 
 describe("spreading partitions evenly", () => {
-  it("breaks no rule, never makes it worse, and has nothing to add when it is done", () => {
+  it("breaks no rule, puts racks right, never makes it worse, and has nothing to add when it is done", () => {
     fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
         const { moves } = evened(partitions, places);
@@ -116,7 +110,12 @@ describe("spreading partitions evenly", () => {
           const counts = places.map(({ id }) => all.filter(({ replicas }) => replicas.includes(id)).length);
           return Math.max(...counts) - Math.min(...counts);
         };
-        expect(apart(then)).toBeLessThanOrEqual(apart(partitions));
+        const racks = new Set(places.map(({ rack }) => rack)).size;
+        const sharesRack = ({ replicas }: Placed): boolean =>
+          racksOf(places, replicas) < Math.min(racks, replicas.length);
+        if (places.every(({ roomBytes }) => roomBytes === lots)) expect(then.filter(sharesRack)).toEqual([]);
+        // Racks come first.
+        if (!partitions.some(sharesRack)) expect(apart(then)).toBeLessThanOrEqual(apart(partitions));
         const isFree = places.every(({ rack, roomBytes }) => rack === null && roomBytes === lots);
         if (isFree) expect(evened(then, places).moves).toEqual([]);
       }),
@@ -184,4 +183,48 @@ describe("taking data off a broker", () => {
     expect(moves.map(({ bytes }) => bytes)).toEqual([1_000, 1_000]);
     expect(new Set(moves.flatMap(({ to }) => to)).size).toBe(2);
   });
+});
+
+it("a demoted broker is the preferred leader of nothing that has another replica, and nothing is copied", () => {
+  fc.assert(
+    fc.property(clusters, ({ partitions }) => {
+      const moves = demoted(
+        partitions.map((one) => ({ ...one, leader: one.replicas[0] ?? -1, inSync: one.replicas })),
+        1,
+      );
+      for (const { replicas, to } of moves)
+        expect(to.toSorted((a, b) => a - b)).toEqual(replicas.toSorted((a, b) => a - b));
+      expect(after(partitions, moves).filter(({ replicas }) => replicas[0] === 1 && replicas.length > 1)).toEqual([]);
+    }),
+  );
+});
+
+it("as many racks may fail as trying every set of them shows", () => {
+  fc.assert(
+    fc.property(clusters, fc.integer({ min: 1, max: 3 }), ({ places, partitions }, asked) => {
+      const racks = [...new Set(places.map(({ rack }) => rack))];
+      fc.pre(racks.length > 1);
+      const judged = partitions.slice(0, 3).map((one) => ({
+        ...one,
+        leader: 1,
+        inSync: one.replicas,
+        lacking: [],
+        least: Math.min(asked, one.replicas.length),
+      }));
+      const sets = Array.from({ length: 2 ** racks.length }, (_, bits) =>
+        racks.filter((_rack, at) => (bits >> at) & 1),
+      );
+      const harmful = sets.filter((gone) =>
+        judged.some(
+          ({ inSync, least }) =>
+            places.filter(({ id, rack }) => inSync.includes(id) && !gone.includes(rack)).length < least,
+        ),
+      );
+      const told = judgeRacks(
+        places.map((one) => ({ ...one, host: "" })),
+        judged,
+      );
+      expect(told?.tolerates).toBe(Math.min(...harmful.map(({ length }) => length)) - 1);
+    }),
+  );
 });

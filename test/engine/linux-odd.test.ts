@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { hostEngine } from "../../main/engine/registry";
-import type { Alter } from "./case";
+import { replay, type Alter } from "./case";
 import { assessCase } from "./judged";
 
 const said = (alter: Alter): readonly unknown[] =>
@@ -31,6 +31,17 @@ it("only watches a full /boot, and calls any other full disk what it is", () => 
   const levels = (line: string): readonly unknown[] => said(mounted(line)).map((one) => (one as readonly unknown[])[1]);
   expect(levels("/dev/sda1 ext4 100000 99000 1000 99% /boot")).toEqual(["watch", "watch", "watch"]);
   expect(levels("/dev/sda2 ext4 100000 99000 1000 99% /bootstrap")).toEqual(["critical", "critical", "critical"]);
+});
+
+it("foretells the future of a disk with data, though /boot is fuller", () => {
+  const fullest = (line: string): unknown =>
+    hostEngine.open((host) => {
+      const [first] = host.members(host.snapshot(replay(host, "healthy", mounted(line))));
+      const figure = first?.figures.find(({ fillsUp }) => fillsUp)?.figure;
+      return figure?.state === "known" ? figure.value : null;
+    });
+  expect(fullest("/dev/sda2 ext4 100000 80000 20000 80% /srv")).toBe(0.8);
+  expect(fullest("/dev/sda1 ext4 100000 80000 20000 80% /boot")).toBeLessThan(0.8);
 });
 
 it("holds a difference of the clocks against this desktop where all hosts agree, and else against the odd host", () => {

@@ -4,20 +4,22 @@ import type { MemberStatus } from "../../main/engine/patroni/answers";
 import { patroniHealth } from "../../main/engine/patroni/health";
 import { patroniProbes } from "../../main/engine/patroni/probes";
 import { failover } from "../../main/engine/patroni/recovery/failover";
+import { fenceOldLeader } from "../../main/engine/patroni/recovery/fence";
 import { holds, patroniJudges } from "../../main/engine/patroni/recovery/judges";
 import { restartPatroni } from "../../main/engine/patroni/recovery/restart-patroni";
 import { restartMember } from "../../main/engine/patroni/recovery/restart-server";
 import { switchover } from "../../main/engine/patroni/recovery/switchover";
+import { synchronousOff, synchronousOn } from "../../main/engine/patroni/recovery/synchronous";
 import { patroniSettings } from "../../main/engine/patroni/settings";
 import { lagBytes, snapshotMembers, soleLeader, type PatroniSnapshot } from "../../main/engine/patroni/snapshot";
-import { replay } from "./case";
+import { replay, type Alter } from "./case";
 
 type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof patroniProbes>>[];
 
 const parts = { id: "patroni", settings: patroniSettings, probes: patroniProbes };
 /** A recording; what is changed in it below is what no lab shows on demand. */
-const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof patroniProbes>, unknown>, name);
+const recorded = (name: string, alter?: Alter): Members =>
+  replay(parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof patroniProbes>, unknown>, name, alter);
 
 /** Members whose own word is changed, by place. */
 function saying(members: Members, change: (status: MemberStatus, index: number) => Partial<MemberStatus>): Members {
@@ -251,6 +253,32 @@ describe("a planned switchover", () => {
   });
 });
 
+describe("synchronous mode", () => {
+  const stepWith = (mode: string, action: typeof synchronousOn) => {
+    const set: Alter = (raw, probe) => (probe === "settings" ? raw.replace('"ttl": 20', `"ttl": 20${mode}`) : raw);
+    const [step] = action.plan(snapshotMembers(recorded("healthy", set)), "lab").steps;
+    const bodyOf = (effect: unknown): unknown => (effect as { readonly body?: string } | undefined)?.body;
+    const undo = step?.undo.kind === "by" ? step.undo : undefined;
+    return { sent: bodyOf(step?.effect), undone: bodyOf(undo?.effect), times: [step?.deadlineMs, undo?.deadlineMs] };
+  };
+
+  it.each([
+    [', "synchronous_mode": "quorum"', synchronousOff, null, "quorum"],
+    [', "synchronous_mode": "on"', synchronousOff, null, "on"],
+    [', "synchronous_mode": true', synchronousOff, null, true],
+    [', "synchronous_mode": false', synchronousOn, true, false],
+    ["", synchronousOn, true, null],
+  ])("is put back as it was set%s", (mode, action, sent, undone) => {
+    const body = (value: unknown): string => JSON.stringify({ synchronous_mode: value });
+    expect(stepWith(mode, action)).toMatchObject({ sent: body(sent), undone: body(undone) });
+  });
+
+  it("is given the time of two of the leader's loops, which may take thirty seconds each, both ways", () => {
+    for (const action of [synchronousOn, synchronousOff])
+      for (const time of stepWith("", action).times) expect(time).toBeGreaterThan(60_000);
+  });
+});
+
 describe("the only synchronous replica", () => {
   it("is not restarted without saying what waits or may be lost", () => {
     const healthy = recorded("healthy");
@@ -260,4 +288,9 @@ describe("the only synchronous replica", () => {
       "patroni/warning.not-synchronous-meanwhile",
     ]);
   });
+});
+
+it("leaves it to a person to fence a server that works and tells no timeline", () => {
+  const { risk, warnings } = fenceOldLeader.plan(snapshotMembers(recorded("split-view")), "t2");
+  expect([risk, warnings.at(-1)?.code]).toEqual(["R3", "patroni/warning.timeline-unread"]);
 });

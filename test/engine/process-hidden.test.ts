@@ -15,7 +15,10 @@ it("nothing is stopped of which nobody could see that it has stopped: it would n
     engines.flatMap(({ id }) =>
       offered(assessAltered(id, "healthy", alter ?? ((raw) => raw)))
         // Patroni restarts its own server.
-        .filter((one) => /restart|move-leadership|resync/.test(one) && !one.startsWith("patroni/restart-server")),
+        .filter(
+          (one) =>
+            /restart|move-leadership|resync/.test(one) && !/^patroni\/(?:restart-server|rolling-restart) /.test(one),
+        ),
     );
   expect(stopping().length).toBeGreaterThan(30);
   expect(stopping(hidden)).toEqual([]);

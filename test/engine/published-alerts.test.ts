@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { fillingRules } from "../../main/assess/filling-disks";
+import { fillingRules } from "../../main/assess/filling-up";
 import type { AnyEngine } from "../../main/engine/engine";
 import { engines, hostEngine } from "../../main/engine/registry";
 import { casesOf, casesRoot } from "./case";

@@ -1,20 +1,23 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../main/engine/engine";
 import { yarnHealth } from "../../main/engine/yarn/health";
 import { yarnProbes, type YarnProbes } from "../../main/engine/yarn/probes";
-import { returnNodeManager } from "../../main/engine/yarn/recovery/decommission";
+import { emptyNodeManager, returnNodeManager } from "../../main/engine/yarn/recovery/decommission";
 import { restartDaemon } from "../../main/engine/yarn/recovery/restart";
-import type {
-  ClusterInfo,
-  ListedNodeManager,
-  ResourceManagerView,
-  WaitingApplication,
+import {
+  parseResourceManager,
+  type ClusterInfo,
+  type ListedNodeManager,
+  type ResourceManagerView,
+  type WaitingApplication,
 } from "../../main/engine/yarn/resource-manager";
 import { yarnSettings } from "../../main/engine/yarn/settings";
 import { snapshotYarn, type YarnSnapshot } from "../../main/engine/yarn/snapshot";
 import { spareAmong, yarnTolerance } from "../../main/engine/yarn/tolerance";
-import type { Reading, Readings } from "../../main/probe/probe";
-import { replay } from "./case";
+import { NotThere, type Reading, type Readings } from "../../main/probe/probe";
+import { casesRoot, replay } from "./case";
 
 type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
 
@@ -134,6 +137,29 @@ describe("a ResourceManager", () => {
     expect(found(snapshotYarn(cutOff))).toEqual([`yarn/NoZooKeeper ${standby()}`]);
     expect(yarnTolerance(snapshotYarn(cutOff))[0]).toMatchObject({ tolerates: 0 });
   });
+
+  it("is not called cut off, nor a NodeManager astray, by a table of connections that was not read to its end", () => {
+    const y3 = recorded().find(({ site }) => site.member === "y3:nodemanager")!.site;
+    const { follows } = yarnProbes(y3);
+    const here = "to 0100007F\n";
+    expect(follows?.parse("read 7999\n")).toEqual([]);
+    expect(follows?.parse(`${here}read 8000\n`)).toEqual(["127.0.0.1"]);
+    for (const text of ["read 8000\n", "read 0\n"]) expect(() => follows?.parse(text)).toThrow(NotThere);
+  });
+
+  it("is given no plain lines in an exclude file that it takes for XML by its name", () => {
+    const objections = (excludeFile: string): readonly string[] => {
+      const members = recorded().map((one): Members[number] => {
+        const settings = { ...one.site.settings, excludeFile };
+        return { ...one, site: { ...one.site, settings } };
+      });
+      return [emptyNodeManager, returnNodeManager].flatMap((action) =>
+        action.objections(snapshotYarn(members)).map(({ code }) => code),
+      );
+    };
+    expect(objections("/etc/hadoop/exclude")).toEqual([]);
+    expect(new Set(objections("/etc/hadoop/exclude.XML"))).toEqual(new Set(["yarn/exclude-file-xml"]));
+  });
 });
 
 describe("a queue", () => {
@@ -170,4 +196,11 @@ it("counts how many NodeManagers may go, the largest first, and leave room for w
   expect(spareAmong([256, 512, 1_024], 700)).toBe(1);
   expect(spareAmong([512], 600)).toBe(-1);
   expect(spareAmong([], 0)).toBe(-1);
+});
+
+it("takes a standby that was active before for none that starts, though it no longer counts its calls", () => {
+  const file = join(casesRoot, "yarn", "healthy", "y2:resourcemanager", "resourceManager.out");
+  // As a ResourceManager answered that had hung for a minute and gone on; its other beans are as before.
+  const text = readFileSync(file, "utf8").replaceAll("name=RpcActivityForPort", "name=Gone");
+  expect(parseResourceManager(text)).toMatchObject({ state: "standby", calls: null });
 });

@@ -5,6 +5,7 @@ export const fakeLease: Lease = {
   id: "lease",
   reach: sentence("recovery/lease-whole", { hosts: "n1", without: "" }),
   confirm: () => Promise.resolve(null),
+  forget: () => undefined,
   release: () => Promise.resolve(),
 };
 

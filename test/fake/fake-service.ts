@@ -49,6 +49,7 @@ export interface FakeStep {
   readonly withinMs?: number;
   /** An answer that proves that it did nothing, of one that is final. */
   readonly unlessSaid?: string;
+  readonly turnOf?: string;
 }
 
 export const fakeCluster: Cluster = {
@@ -86,6 +87,7 @@ export function fakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Rec
       takesBack,
       withinMs,
       unlessSaid,
+      turnOf,
       ...back
     }): Step => ({
       title: sentence("fake/turn-on", { name }),
@@ -93,6 +95,7 @@ export function fakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Rec
       effect: turn(name, true),
       changes: waits === undefined,
       ...(takesBack && { takesBack }),
+      ...(turnOf !== undefined && { turnOf }),
       ...(withinMs !== undefined && { withinMs }),
       deadlineMs: until === undefined && isLong === undefined ? 1_000 : 3_600_000,
       preconditions: areSet(needs),

@@ -15,6 +15,8 @@ export async function inGallery(use: (page: Page, address: string) => Promise<vo
   });
   try {
     const page = await app.firstWindow();
+    // The first page waits until every case of its fleet is judged.
+    page.setDefaultTimeout(120_000);
     await page.clock.setFixedTime(nowMs());
     page.on("pageerror", (error) => console.error(error));
     await use(page, served.address);

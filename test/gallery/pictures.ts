@@ -24,6 +24,8 @@ const looks: readonly Look[] = (["en", "zh-CN"] as const).flatMap((language) =>
 
 const down = "postgresql/primary-killed";
 const well = "postgresql/healthy";
+const partly = "postgresql/one-node-unreachable";
+const offline = "kafka/last-copy-killed";
 const failover = { action: "postgresql/failover", target: "pg-2" };
 
 const tour: readonly Picture[] = (
@@ -69,6 +71,13 @@ const everyLook: readonly Picture[] = looks.flatMap((look) => {
     of("fleet-wide", down, fleet, { width: 1920, height: 1080 }),
     { ...of("fleet-whole", down, fleet), wish: { ...look, clusterIds: fleetAround(down, true), run: null } },
     { ...of("fleet-empty", down, fleet), wish: { ...look, clusterIds: [], run: null } },
+    ...(["loading", "stale"] as const).flatMap((state) =>
+      [fleet, { ...recovery, page: "overview" as const }].map((place): Picture => {
+        const picture = of(`${state}-${place.kind}`, down, place);
+        return { ...picture, wish: { ...picture.wish, read: state === "loading" ? "not-yet" : "long-ago" } };
+      }),
+    ),
+    of("partly-read", partly, { kind: "cluster", clusterId: partly, page: "overview" }),
     of("settings", down, { kind: "settings" }),
     ...["pg-1", "s1", "r1"].map((node) => of(`host-${node}`, well, { kind: "host", node })),
     of("finder", down, fleet, {
@@ -78,7 +87,44 @@ const everyLook: readonly Picture[] = looks.flatMap((look) => {
       },
     }),
     of("look-back", down, { kind: "cluster", clusterId: down, page: "overview", atMs: nowMs() - 180_000 }),
+    of(
+      "look-back-evidence",
+      down,
+      { kind: "cluster", clusterId: down, page: "overview", atMs: nowMs() - 60_000 },
+      {
+        act: async (page) => {
+          await page.locator(".incident summary").click();
+          await page.locator(".incident details button").last().click();
+          await page.getByRole("dialog").waitFor();
+        },
+      },
+    ),
+    of("look-back-servers", down, { kind: "cluster", clusterId: down, page: "servers", atMs: nowMs() - 180_000 }),
+    of("look-back-fleet", down, { kind: "fleet", atMs: nowMs() - 180_000 }),
+    of(
+      "muting",
+      "redis-cluster/limits",
+      { kind: "cluster", clusterId: "redis-cluster/limits", page: "overview" },
+      { act: (page) => page.getByRole("button", { name: /^(Notifications|通知)$/ }).click() },
+    ),
     of("log-lines", down, { kind: "cluster", clusterId: down, page: "logs", atMs: nowMs() - 8_000 }),
+    of(
+      "rolling-plan",
+      "zookeeper/healthy",
+      {
+        kind: "cluster",
+        clusterId: "zookeeper/healthy",
+        page: "recovery",
+        wanted: { action: "zookeeper/rolling-restart", target: "all" },
+      },
+      { act: (page) => page.locator("summary", { hasText: /^(With a command|附带执行)/ }).click() },
+    ),
+    of("rolling-stopped", "zookeeper/healthy", { ...recovery, clusterId: "zookeeper/healthy" }, { run: "stopped" }),
+    of("unclean-plan", offline, {
+      ...recovery,
+      clusterId: offline,
+      wanted: { action: "kafka/elect-unclean", target: "notes" },
+    }),
     of("recovery-plan", down, { ...recovery, wanted: failover }),
     of(
       "switchover-plan",
@@ -99,6 +145,16 @@ const everyLook: readonly Picture[] = looks.flatMap((look) => {
         act: (page) => page.getByRole("button", { name: /^Settings of | 的设置$/ }).click(),
       },
     ),
+    {
+      ...of("by-itself", down, recovery, {
+        act: (page) => page.locator("summary", { hasText: /^(Automatic|自动)/ }).click(),
+      }),
+      wish: { ...look, clusterIds: fleetAround(down, false), run: null, isUpcoming: true },
+    },
+    {
+      ...of("host-maintained", down, { kind: "host", node: "pg-1" }),
+      wish: { ...look, clusterIds: [down, well], run: null, isUpcoming: true },
+    },
     ...runs.map((run) => of(`recovery-${run}`, down, recovery, { run })),
     ...allClusterIds().flatMap((clusterId) =>
       pages.map((page) =>

@@ -1,8 +1,11 @@
 import { readFileSync } from "node:fs";
+import { worstFirst } from "../../contract/findings";
 import { levelPlaces, type HistoryPoint } from "../../contract/history";
+import { actsFor } from "../../contract/acts";
 import type { Assessment } from "../../contract/assessment";
 import type { Gives, RequestName, Takes } from "../../contract/channels";
 import type { Episode } from "../../contract/past";
+import type { Mute } from "../../contract/mutes";
 import { standardPreferences } from "../../contract/preferences";
 import type { Plan, RunRecord, RunStep } from "../../contract/recovery";
 import type { Language, Sentence } from "../../contract/sentence";
@@ -28,6 +31,10 @@ export interface Wish {
   readonly colours: "light" | "dark";
   /** What became of the recovery that helps; null: none was run. */
   readonly run: RunRecord["state"] | null;
+  /** The act that helps is about to start by itself. */
+  readonly isUpcoming?: true;
+  /** Left out: a moment ago. */
+  readonly read?: "not-yet" | "long-ago";
 }
 
 type Answers = { readonly [N in RequestName]?: (taken: Takes<N>, wish: Wish) => Gives<N> | Promise<Gives<N>> };
@@ -39,11 +46,33 @@ export const answers: Answers = {
   "preferences:read": (_taken, { language, colours }) => ({ ...standardPreferences, language, colours }),
   "damage:read": () => [],
   "fleet:read": (_taken, wish) =>
-    wish.clusterIds.map((clusterId) => summaryOf(clusterOfCase(clusterId), nowOf(clusterId, wish), null)),
-  "cluster:read": ({ clusterId }, wish) => nowOf(clusterId, wish),
+    wish.clusterIds.map((clusterId) =>
+      summaryOf(clusterOfCase(clusterId), readOf(clusterId, wish), null, muteOf(clusterId)),
+    ),
+  "cluster:read": ({ clusterId }, wish) => readOf(clusterId, wish),
   "cluster:refresh": () => undefined,
   "settings:read": ({ clusterId }) => settingsOf(engineOfCase(clusterId).settings, clusterOfCase(clusterId)),
   "question:list": () => [],
+  "maintenance:list": (_taken, { isUpcoming }) =>
+    isUpcoming === undefined
+      ? []
+      : [
+          {
+            node: "pg-1",
+            sinceMs: nowMs() - 1_800_000,
+            untilMs: nowMs() + 1_800_000,
+            reason: "kernel update",
+            operator: "ops",
+            roles: [{ clusterId: "postgresql/primary-killed", member: "pg-1", role: "postgresql/role.primary" }],
+          },
+        ],
+  "automatic:upcoming": (_taken, { isUpcoming, clusterIds: [clusterId = ""] }) =>
+    isUpcoming === undefined ? {} : { [clusterId]: upcomingOn(clusterId) },
+  "automatic:read": ({ clusterId }, { isUpcoming }) => ({
+    allowed: isUpcoming === undefined ? {} : { "fail-over": "on", rejoin: "dry-run" },
+    upcoming: null,
+    records: isUpcoming === undefined ? [] : fakeRecords(clusterId),
+  }),
   "hosts:list": () => [],
   "logins:stopped": () => [],
   "secrets:read": () => ({ storage: { kind: "real", backend: "gnome_libsecret" }, kept: [], problem: null }),
@@ -58,8 +87,56 @@ export const answers: Answers = {
   },
   "history:read": ({ clusterId, series, fromMs }) => fakeHistory(clusterId, series, fromMs, nowMs()),
   "past:read": ({ clusterId, fromMs, untilMs }) => fakePast(clusterId, fromMs, untilMs),
+  "cluster:then": ({ clusterId, atMs }) => ({ assessment: thenOf(clusterId, atMs), problem: null }),
+  "evidence:read": () => null,
+  "fleet:then": ({ atMs }, wish) =>
+    wish.clusterIds.map((clusterId) => summaryOf(clusterOfCase(clusterId), thenOf(clusterId, atMs), null)),
   "logs:read": ({ clusterId, after }) => fakeLogs(clusterId, after !== undefined),
 };
+
+function upcomingOn(clusterId: string): Gives<"automatic:upcoming">[string] {
+  const { act } = summaryOf(clusterOfCase(clusterId), assessmentOfCase(clusterId, nowMs()), null);
+  if (act === null) throw new Error(`nothing can be done on ${clusterId}`);
+  return { ...act, mode: "on", startsAt: nowMs() + 22_000, heldBy: null };
+}
+
+function fakeRecords(clusterId: string): Gives<"automatic:read">["records"] {
+  const record = { ...upcomingOn(clusterId), clusterId, cluster: nameOfCase(clusterId), reason: null };
+  const of = ({ action, target }: typeof record) => ({ clusterId, cluster: record.cluster, action, target });
+  return [
+    { ...of(record), at: nowMs() - 8_000, what: "announced", reason: null },
+    { ...of(record), at: nowMs() - 90_000_000, what: "would", reason: null },
+    { ...of(record), at: nowMs() - 90_030_000, what: "announced", reason: null },
+  ];
+}
+
+/** As it is now, if what is wrong had begun by then; nobody has kept what was before. */
+function thenOf(clusterId: string, atMs: number): Assessment | null {
+  const now = assessmentOfCase(clusterId, nowMs());
+  const findings = now.findings.filter(({ firstSeenAt }) => firstSeenAt <= atMs);
+  return findings.length < now.findings.length && findings.length === 0
+    ? null
+    : { ...now, takenAt: atMs - 20_000, findings, recoveries: [] };
+}
+
+/** What is known of one cluster calls nobody. */
+function muteOf(clusterId: string): Mute | null {
+  const fromMs = nowMs() - 600_000;
+  return clusterId === "redis-cluster/limits"
+    ? {
+        clusterId,
+        fromMs,
+        untilMs: fromMs + 8 * 3_600_000,
+        operator: "ops",
+        reason: "INC-4402, more memory is ordered",
+      }
+    : null;
+}
+
+function readOf(clusterId: string, wish: Wish): Assessment | null {
+  if (wish.read === "not-yet") return null;
+  return wish.read === "long-ago" ? assessmentOfCase(clusterId, nowMs() - 2 * 3_600_000) : nowOf(clusterId, wish);
+}
 
 /** What became of a primary that was killed once pg-2 took over: the recording of a stopped standby, each server in the place of the next. */
 function nowOf(clusterId: string, { run, clusterIds }: Wish): Assessment {
@@ -92,6 +169,7 @@ async function planOf(
       wire: { call: () => Promise.reject(new Error("a gallery sends nothing")) } as never,
       clock,
     }),
+    serversOn: () => [],
     newId: () => "gallery",
     reachedAs: (_cluster, node) => Promise.resolve({ way: `ops@${node}:22`, isOpen: true }),
     observer: {
@@ -102,20 +180,35 @@ async function planOf(
     clock,
     trust: { doubt: () => null, count: () => 0, wasAwaySince: () => false },
   };
-  const drafted = await draftPlan(parts, clusterOfCase(clusterId), action, target, []);
+  const drafted = await draftPlan(
+    parts,
+    clusterOfCase(clusterId),
+    { action, target, command: "", leftOut: [] },
+    [],
+    [],
+  );
   return "draft" in drafted ? { plan: drafted.draft.plan } : drafted;
+}
+
+/** Of what helps, the first that a recording holds enough for; of a healthy cluster the restart of all. */
+async function planThatHelps(clusterId: string): Promise<Plan> {
+  const { findings, recoveries } = assessmentOfCase(clusterId, nowMs());
+  const acts = worstFirst(findings).flatMap((one) => actsFor(one, findings, recoveries));
+  const rolling = { action: `${engineOfCase(clusterId).id}/rolling-restart`, target: "all", objections: [] };
+  for (const { action, target, objections } of [...acts, rolling]) {
+    if (target === null || objections.length > 0) continue;
+    const drafted = await planOf(clusterId, action, target);
+    if ("plan" in drafted) return drafted.plan;
+  }
+  throw new Error(`nothing can be done on ${clusterId}`);
 }
 
 /** A run of the act that helps, as if it had come this far. */
 async function fakeRun(clusterId: string, state: RunRecord["state"]): Promise<RunRecord> {
-  const { act } = summaryOf(clusterOfCase(clusterId), assessmentOfCase(clusterId, nowMs()), null);
-  if (act === null) throw new Error(`nothing can be done on ${clusterId}`);
-  const drafted = await planOf(clusterId, act.action, act.target);
-  if (!("plan" in drafted)) throw new Error(`${act.action} is refused on ${clusterId}`);
-  const { plan } = drafted;
+  const plan = await planThatHelps(clusterId);
   const approvedAt = nowMs() - 20_000;
   const isOver = !["running", "approved", "undoing"].includes(state);
-  const done = state === "done" || state === "verifying" ? plan.steps.length : 1;
+  const done = state === "done" || state === "verifying" ? plan.steps.length : plan.rolling === undefined ? 1 : 2;
   const steps = plan.steps.map((step, at): RunStep => {
     const isLast = at === done - 1 && done < plan.steps.length;
     const reached = at < done;
@@ -154,6 +247,7 @@ async function fakeRun(clusterId: string, state: RunRecord["state"]): Promise<Ru
     endedAt: isOver && state !== "verifying" ? approvedAt + 1_700 + plan.steps.length * 1_300 : null,
     origin: plan.assumptions,
     goal: plan.goal,
+    ...(plan.rolling !== undefined && { rolling: plan.rolling }),
     steps,
     acts: [
       {
@@ -177,6 +271,12 @@ async function fakeRun(clusterId: string, state: RunRecord["state"]): Promise<Ru
 }
 
 const stepsMs = { hour: 10_000, day: 60_000, week: 600_000 };
+
+/** How far the successor was behind before its primary was killed. */
+const lagBefore: Readonly<Record<string, number>> = {
+  "postgresql/primary-killed member/postgresql/figure.lagBytes/pg-2": 48_000,
+  "postgresql/primary-killed member/postgresql/figure.lagTime/pg-2": 1_800,
+};
 
 /** Recordings are of one moment: what came before is drawn by a sine, and the level was well until its findings began. */
 function fakeHistory(
@@ -206,12 +306,13 @@ function fakeHistory(
     untilMs,
     problem: null,
     series: series.map((one) => {
-      const value = figures.find(({ id }) => id === one)?.value ?? null;
+      const last = figures.find(({ id }) => id === one)?.value ?? null;
       const points = times.flatMap((atMs, at): readonly HistoryPoint[] => {
         if (one === "level") {
           const place = levelPlaces.indexOf(atMs >= beganAt ? assessment.level : "ok");
           return [{ atMs, low: place, mean: place, high: place }];
         }
+        const value = atMs < beganAt ? (lagBefore[`${clusterId} ${one}`] ?? last) : last;
         if (value === null) return [];
         const mean = value * (1 + 0.2 * Math.sin((at + seed) / 17) + 0.05 * Math.sin(at / 2.3));
         return [{ atMs, low: mean * 0.95, mean, high: mean * 1.05 }];

@@ -99,6 +99,6 @@ export function assessmentOfCase(clusterId: string, nowMs: number): Assessment {
         figures: isRead ? [...hostFigures] : [],
       };
     }),
-    findings: known.findings.map((finding, at) => ({ ...finding, firstSeenAt: beganAt + at * 4_000 })),
+    findings: known.findings.map((finding) => ({ ...finding, firstSeenAt: beganAt })),
   };
 }

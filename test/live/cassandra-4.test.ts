@@ -1,46 +1,32 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import type { Assessment } from "../../contract/assessment";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cassandra } from "../../main/engine/cassandra";
-import { askCassandra } from "../lab/cassandra-client";
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
-import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
+import { figureIn, LiveRing, own } from "./cassandra-ring";
+import { openConsole, outcome, type Console } from "./console";
 import { recordCaseOf } from "./record-case";
 
 const why = whyNoLab("cassandra-4");
-/** A JVM on a busy machine takes its time. */
-const backWithinMs = 300_000;
 
+// In short; cassandra.test.ts says how all of its scenarios are done to this version.
 describe.skipIf(why !== null)(`Cassandra 4.1 on the lab ${why ?? ""}`, () => {
   let lab: Lab;
   let console: Console;
-  const mend: (() => Promise<unknown>)[] = [];
+  let ring: LiveRing;
 
   beforeAll(async () => {
     lab = await startLab("cassandra-4");
     console = openConsole(lab.sshConfigPath, "cassandra");
+    ring = new LiveRing(lab, console, "cf1");
   }, 900_000);
-  afterEach(() => mendAll(mend), 600_000);
   afterAll(async () => {
     await console.close();
     await lab.stop();
   });
 
-  /** What is said of Cassandra: a busy machine is itself worth a finding, and makes messages late. */
-  const own = (seen: Assessment): readonly string[] =>
-    verdict(seen).filter((one) => one.includes(" cassandra/") && !one.endsWith("/MessagesDropped"));
-  const untilWell = (): Promise<Assessment> => console.until((seen) => own(seen).length === 0, backWithinMs);
   const recordCase = recordCaseOf(cassandra, "4.1.10", () => ({ lab, console }));
-  const change = (...statements: readonly string[]): Promise<unknown> =>
-    askCassandra(lab.host("cf1").address, ...statements);
-  /** What was read of the keyspaces before is not kept. */
-  async function setCopies(copies: number, ...keyspaces: readonly string[]): Promise<void> {
-    const replication = `{'class': 'NetworkTopologyStrategy', 'dc1': ${copies}}`;
-    await change(...keyspaces.map((name) => `ALTER KEYSPACE ${name} WITH replication = ${replication}`));
-    await console.change("cf1", {});
-  }
 
   it("live: cassandra / A: finds all nodes of 4.1 from one host", async () => {
-    await change(
+    await ring.change(
       "CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}",
       "CREATE TABLE shop.orders (id int PRIMARY KEY, what text)",
       ...[1, 2, 3, 4, 5].map((id) => `INSERT INTO shop.orders (id, what) VALUES (${id}, 'tea')`),
@@ -53,14 +39,15 @@ describe.skipIf(why !== null)(`Cassandra 4.1 on the lab ${why ?? ""}`, () => {
   });
 
   it("live: cassandra / B: a healthy ring of 4.1 has nothing to say", async () => {
-    const seen = await untilWell();
+    const seen = await ring.untilWell();
     expect([own(seen), seen.unknowns]).toEqual([[], 0]);
+    await console.until((now) => figureIn(now, "cf1", "heap") !== null);
     await recordCase("healthy-4", "Nothing; looked at twice.");
   });
 
   it("live: cassandra / clean-up: after copies became fewer each node frees what is no longer its own", async () => {
-    await setCopies(2, "shop");
-    await untilWell();
+    await ring.setCopies(2, "shop");
+    await ring.untilWell();
     expect(outcome(await console.recover("cassandra/clean-up", "all"))).toBe("done");
     const log = await lab.run("cf2", "cat /var/log/cassandra/system.log");
     expect(log).toMatch(/(?:Finished Cleanup|No sstables to CLEANUP) for shop\.orders/);

@@ -19,8 +19,11 @@ export interface Console {
   /** Finds clusters from one host. */
   discover(host: string): Promise<Gives<"discovery:start">>;
   /** Keeps a cluster that was found; everything below is about it. */
-  keep(cluster: DiscoveredCluster, name: string): Promise<void>;
+  keep(cluster: DiscoveredCluster, name: string): Promise<{ readonly clusterId: string }>;
+  /** Both for the cluster of one engine. */
+  findAndKeep(host: string, engine: string, name?: string): Promise<{ readonly clusterId: string }>;
   hasCluster(): boolean;
+  name(): string;
   /** What is kept of it. */
   cluster(): DiscoveredCluster;
   /** Corrects the settings of one member by hand; nothing read before is kept. */
@@ -31,20 +34,26 @@ export interface Console {
   until(wanted: (assessment: Assessment) => boolean | Promise<boolean>, withinMs?: number): Promise<Assessment>;
   /** The codes of the log lines of all members that are explained, each once. */
   explained(): Promise<readonly string[]>;
-  plan(action: string, target: string): Promise<PlanAnswer>;
+  /** `command`: the person's own, for while each server is stopped. */
+  plan(action: string, target: string, command?: string): Promise<PlanAnswer>;
   /** Plans and approves; yields the run's id. */
-  begin(action: string, target: string): Promise<string>;
+  begin(action: string, target: string, command?: string): Promise<string>;
+  /** Approves what was planned; yields the run's id. */
+  approve(answer: PlanAnswer): Promise<string>;
   /** The run as it is now. */
   run(runId: string): Promise<RunRecord>;
   /** Waits for the end of a run and acknowledges it. */
   ended(runId: string): Promise<RunRecord>;
   /** Plans, approves, waits for the end and acknowledges it. */
-  recover(action: string, target: string): Promise<RunRecord>;
+  recover(action: string, target: string, command?: string): Promise<RunRecord>;
   close(): Promise<void>;
 }
 
-/** `databasePassword` is what the person at this desktop types when asked for one; without it nobody is there to be asked. */
-export function openConsole(sshConfigPath: string, databasePassword?: string): Console {
+/**
+ * `databasePassword` is what the person at this desktop types when asked for one; without it nobody is there to be asked. `watch`: it reads all the
+ * time, as the app does, and not only when asked.
+ */
+export function openConsole(sshConfigPath: string, databasePassword?: string, watch = false): Console {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-live-"));
   const core = createCore({
     userDataDirectory: directory,
@@ -58,7 +67,7 @@ export function openConsole(sshConfigPath: string, databasePassword?: string): C
     },
     sshConfigPath,
     interactive: databasePassword !== undefined,
-    watch: false,
+    watch,
     mayRecover: true,
   });
   const asked: Question[] = [];
@@ -89,9 +98,10 @@ export function openConsole(sshConfigPath: string, databasePassword?: string): C
     return assessment;
   }
 
-  async function keep(cluster: DiscoveredCluster, name: string): Promise<void> {
+  async function keep(cluster: DiscoveredCluster, name: string): Promise<{ readonly clusterId: string }> {
     ({ clusterId } = await ask("discovery:keep", { name, cluster }));
     kept = { cluster, name };
+    return { clusterId };
   }
 
   function cluster(): DiscoveredCluster {
@@ -99,12 +109,26 @@ export function openConsole(sshConfigPath: string, databasePassword?: string): C
     return kept.cluster;
   }
 
-  const plan = (action: string, target: string): Promise<PlanAnswer> =>
-    ask("recovery:plan", { clusterId, action, target });
+  async function plan(action: string, target: string, command?: string): Promise<PlanAnswer> {
+    const wish = { clusterId, action, target, ...(command !== undefined && { command }) };
+    return againAfterStandstill(() => ask("recovery:plan", wish));
+  }
 
-  async function begin(action: string, target: string): Promise<string> {
-    const answer = await plan(action, target);
-    if (answer.state === "refused") throw new Error(`${action} on ${target}: ${JSON.stringify(answer.objections)}`);
+  /** On a busy machine this process stands still for seconds, and refuses; the app then reads anew by itself. */
+  function againAfterStandstill<T>(asking: () => Promise<T>): Promise<T> {
+    return asking().catch(async (error: unknown) => {
+      if (!String(error).includes("recovery/tilt.stood-still")) throw error;
+      await read();
+      return asking();
+    });
+  }
+
+  async function begin(action: string, target: string, command?: string): Promise<string> {
+    return againAfterStandstill(async () => approve(await plan(action, target, command)));
+  }
+
+  async function approve(answer: PlanAnswer): Promise<string> {
+    if (answer.state === "refused") throw new Error(`the plan was refused: ${JSON.stringify(answer.objections)}`);
     const { planId, fingerprint, confirmation } = answer.plan;
     const typed = confirmation.kind === "type" ? confirmation.text : "";
     return (await ask("recovery:approve", { planId, fingerprint, typed, reason: "a test" })).runId;
@@ -133,7 +157,14 @@ export function openConsole(sshConfigPath: string, databasePassword?: string): C
     ask,
     discover: (host) => ask("discovery:start", { discoveryId: "live", login: { host } }),
     keep,
+    findAndKeep: async (host, engine, name = engine) => {
+      const { clusters, problems } = await ask("discovery:start", { discoveryId: "live", login: { host } });
+      const found = clusters.find((one) => one.engine === engine);
+      if (found === undefined) throw new Error(`no ${engine} was found from ${host}: ${JSON.stringify(problems)}`);
+      return keep(found, name);
+    },
     hasCluster: () => kept !== null,
+    name: () => kept?.name ?? "",
     cluster,
     change: async (member, settings) => {
       const now = cluster();
@@ -145,7 +176,8 @@ export function openConsole(sshConfigPath: string, databasePassword?: string): C
     },
     read,
     until: async (wanted, withinMs = 90_000) => {
-      for (const end = Date.now() + withinMs; ; await pause(200)) {
+      // Ever more seldom: what takes long takes longer while readings take the processor from it.
+      for (let looks = 0, end = Date.now() + withinMs; ; await pause(Math.min(200 + 25 * looks++, 700))) {
         const assessment = await read();
         // What newly turns critical is a doubt until a second look confirms it, and a scenario asks for the verdict.
         if (!assessment.findings.some(isSeenOnce) && (await wanted(assessment))) return assessment;
@@ -158,9 +190,10 @@ export function openConsole(sshConfigPath: string, databasePassword?: string): C
     },
     plan,
     begin,
+    approve,
     run: runNow,
     ended,
-    recover: async (action, target) => ended(await begin(action, target)),
+    recover: async (action, target, command) => ended(await begin(action, target, command)),
     close: async () => {
       await core.close();
       rmSync(directory, { recursive: true, force: true });
@@ -188,6 +221,12 @@ export function verdict(assessment: Assessment): readonly string[] {
       .map(({ code, level }) => `${level} ${code}`)
       .sort()
   );
+}
+
+/** Whom a recovery could act on now. */
+export function targetsOf({ recoveries }: Assessment, action: string): readonly string[] {
+  const offer = recoveries.find((one) => one.action === action && one.objections.length === 0);
+  return (offer?.targets ?? []).filter(({ objections }) => objections.length === 0).map(({ target }) => target);
 }
 
 /** What became of a run: its state, and where it stopped when it did not end well. */

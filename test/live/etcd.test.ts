@@ -1,10 +1,12 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/assessment";
 import { etcd } from "../../main/engine/etcd";
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
 import { recordCaseOf } from "./record-case";
+import { watchTakeover } from "./why-takeover";
 
 const why = whyNoLab();
 const all = ["e1", "e2", "e3"];
@@ -14,18 +16,17 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
   let console: Console;
   const mend: (() => Promise<unknown>)[] = [];
 
-  beforeAll(async () => {
-    lab = await startLab("etcd");
-    console = openConsole(lab.sshConfigPath);
-  });
-  afterEach(async () => {
-    await mendAll(mend);
-    // What one scenario did to the leader is not held against the next.
-    if (console.hasCluster()) await console.change("e1", {}).then(() => console.until(isWell, 90_000));
-  });
-  afterAll(async () => {
-    await console.close();
-    await lab.stop();
+  shareCluster({
+    start: async () => {
+      lab = await startLab("etcd");
+      console = openConsole(lab.sshConfigPath);
+      return { lab, console };
+    },
+    heal: async () => {
+      await mendAll(mend);
+      // What one scenario did to the leader is not held against the next.
+      if (console.hasCluster()) await console.change("e1", {}).then(() => console.until(isWell, 90_000));
+    },
   });
 
   const isWell = (seen: Assessment): boolean => verdict(seen).length === 0;
@@ -161,10 +162,12 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
 
   it("live: etcd / leader-killed: the others elect one, the dead one is named, and nothing that breaks the majority is offered", async () => {
     const old = await wellLeader();
+    const expectTold = await watchTakeover(lab, console, mend);
     await lab.faults.kill(old, "etcd");
     mend.push(() => lab.faults.revive(old, "etcd"));
     const seen = await console.until((now) => leader(now) !== "" && only("degraded etcd/MemberStopped")(now));
     expect(seen.tolerances[0]).toMatchObject({ has: 2, tolerates: 0 });
+    await expectTold(old);
     await recordCase("leader-killed", "The leader was killed and kept dead.");
     for (const one of others(old))
       expect(await console.plan("etcd/restart-member", one)).toMatchObject({ state: "refused" });

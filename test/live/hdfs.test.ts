@@ -1,9 +1,11 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/assessment";
 import { hdfs } from "../../main/engine/hdfs";
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
+import { runsOfUnits } from "./own-cluster";
 import { recordCaseOf } from "./record-case";
 
 const why = whyNoLab("hdfs");
@@ -13,18 +15,19 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
   let console: Console;
   const mend: (() => Promise<unknown>)[] = [];
 
-  beforeAll(async () => {
-    lab = await startLab("hdfs");
-    console = openConsole(lab.sshConfigPath);
-    // The first time Hadoop is fetched and laid out.
-  }, 900_000);
-  afterEach(async () => {
-    await mendAll(mend);
-    if (console.hasCluster()) await console.until(isWell, 120_000);
-  });
-  afterAll(async () => {
-    await console.close();
-    await lab.stop();
+  shareCluster({
+    start: async () => {
+      lab = await startLab("hdfs");
+      console = openConsole(lab.sshConfigPath);
+      await tool("dfs -put /opt/hadoop/lib/hadoop-hdfs-3.4.3.jar /a-file-of-seven-blocks");
+      return { lab, console };
+    },
+    heal: async () => {
+      await mendAll(mend);
+      // One scenario starts a balancer, and the next one stops it.
+      if (console.hasCluster())
+        await console.until((now) => verdict(now).every((said) => said.endsWith("BalancerRunning")), 120_000);
+    },
   });
 
   const isWell = (seen: Assessment): boolean => verdict(seen).length === 0;
@@ -58,6 +61,26 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     await lab.faults.kill(host, `hadoop-hdfs-${daemon}`);
     mend.push(() => lab.faults.revive(host, `hadoop-hdfs-${daemon}`));
   }
+  const factsOf = ({ findings }: Assessment, name: string) =>
+    findings.find(({ code }) => code === `hdfs/${name}`)?.facts;
+  const balanceOf = ({ balances }: Assessment, name: string) =>
+    balances.find(({ measure }) => measure === `hdfs/balance.${name}`);
+  /** Files are written, read and deleted over WebHDFS, which spares a JVM each. */
+  const atDataNode = (path: string, operation: string): string =>
+    `'http://h3:9864/webhdfs/v1${path}?op=${operation}&user.name=hdfs&namenoderpcaddress=lab'`;
+  /** Writes what a command prints, with one replica, which h3 has. */
+  const writeOnce = (path: string, command: string): Promise<string> =>
+    lab.run("h3", `${command} | curl -sSf -T - ${atDataNode(path, "CREATE&replication=1&overwrite=true")}`);
+  const remove = (path: string): Promise<string> =>
+    lab.run(
+      "h3",
+      ["h1", "h2"]
+        .map(
+          (host) =>
+            `curl -sSf -X DELETE 'http://${host}:9870/webhdfs/v1${path}?op=DELETE&recursive=true&user.name=hdfs'`,
+        )
+        .join(" || "),
+    );
 
   it("live: hdfs / A: finds every daemon from a host that has no NameNode", async () => {
     const found = await console.discover("h3");
@@ -73,6 +96,8 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
       name: "h2:8020",
       nameNodeId: "nn2",
       journalNodes: "h1:8485,h2:8485,h3:8485",
+      zooKeepers: "h1:2181,h2:2181,h3:2181",
+      deadAfterMs: 12_000,
       control: "systemd:hadoop-hdfs-namenode.service",
       logFile: "/var/log/hadoop/hadoop-hdfs-namenode-h2.log",
     });
@@ -80,7 +105,6 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
   });
 
   it("live: hdfs / B: a healthy cluster has nothing to say, and its NameNodes are what `hdfs haadmin` tells", async () => {
-    await tool("dfs -put /opt/hadoop/lib/hadoop-hdfs-3.4.3.jar /a-file-of-seven-blocks");
     const seen = await console.until(isWell);
     expect([seen.level, seen.unknowns]).toEqual(["ok", 0]);
     const told = await tool("haadmin -getAllServiceState");
@@ -92,22 +116,24 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
   });
 
   it("live: hdfs / C: shows how full each DataNode is, as `hdfs dfsadmin -report` does", async () => {
-    const [balance] = (await console.until(isWell)).balances;
+    const [balance, racks] = (await console.until(isWell)).balances;
     const report = await tool("dfsadmin -report");
     const told = [...report.matchAll(/^Hostname: (\S+)[^]*?^Configured Capacity: (\d+)[^]*?^DFS Used: (\d+)/gm)];
     expect(told).toHaveLength(3);
+    expect(racks?.shares.map(({ member }) => member)).toEqual(["/rack-1", "/rack-2"]);
     for (const [, host, capacity, used] of told)
       expect(balance?.shares.find(({ member }) => member === `${host}:datanode`)?.amount).toMatchObject({
         value: Number(used) / Number(capacity),
       });
   });
 
-  it("live: hdfs / D: all tell the same active NameNode, epoch and cluster, and every DataNode has its blocks", async () => {
+  it("live: hdfs / D: all tell the same active NameNode, lock in ZooKeeper, epoch and cluster, and every DataNode has its blocks", async () => {
     const { consistency } = await console.until(({ consistency: { witnesses } }) =>
       witnesses.every(({ verdict: said }) => said === "holds"),
     );
     expect(consistency.witnesses.map(({ claim }) => claim)).toEqual([
       "hdfs/claim.active",
+      "hdfs/claim.lock",
       "hdfs/claim.epoch",
       "hdfs/claim.cluster",
     ]);
@@ -128,21 +154,128 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     const { members } = await console.until(isWell);
     const figures = members.find(({ member }) => member === "h1:namenode")?.figures ?? [];
     const names = figures.filter(({ figure }) => figure.state === "known").map(({ name }) => name);
-    for (const name of ["waiting", "queueTime", "callTime", "connections", "heap"])
+    for (const name of ["waiting", "handlers", "handlersUsed", "queueTime", "callTime", "connections", "heap"])
       expect(names).toContain(`hdfs/figure.${name}`);
+  });
+
+  it("live: hdfs / roll-edits: the active NameNode begins a new segment of its log", async () => {
+    const host = active(await console.until((now) => offered(now).includes(`roll-edits ${active(now)}:namenode`)));
+    const open = "ls /var/lib/hadoop/name/current | grep inprogress || true";
+    const before = await lab.run(host, open);
+    expect(outcome(await console.recover("hdfs/roll-edits", `${host}:namenode`))).toBe("done");
+    expect(await lab.run(host, open)).not.toBe(before);
+  });
+
+  it("live: hdfs / fencing-key-not-listed: a key of sshfence that the other host does not list is named, and ssh is refused with it", async () => {
+    const keys = "/home/hdfs/.ssh/authorized_keys";
+    await lab.run("h1", `sed -i 's/^/#/' ${keys}`);
+    mend.push(() => console.change("h1:namenode", {}));
+    mend.push(() => lab.run("h1", `sed -i 's/^#//' ${keys}`));
+    await console.change("h1:namenode", {});
+    const seen = await console.until(only("watch hdfs/FencingKeyNotListed"));
+    expect(factsOf(seen, "FencingKeyNotListed")).toEqual({ member: "h2:namenode", node: "h1", account: "hdfs" });
+    const ssh = "ssh -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null h1 true";
+    expect((await lab.attempt("h2", `runuser -u hdfs -- ${ssh}`)).stderr).toContain("Permission denied");
+    await recordCase("fencing-key-not-listed", "The key of sshfence was taken out of authorized_keys on one host.");
+  });
+
+  /** Changes the only replica of a file on its disk, and has a reader stumble over it. */
+  async function damage(): Promise<Assessment> {
+    await writeOnce("/damaged", "echo to-be-damaged");
+    mend.push(() => remove("/damaged"));
+    await lab.run("h3", "find /data/?/hdfs -name 'blk_*' -size 14c -exec sed -i s/to-be/it-is/ {} +");
+    // It would try again for half a minute.
+    await lab.attempt("h3", `curl -s -m 1 ${atDataNode("/damaged", "OPEN")}`);
+    // The count of corrupt blocks is up to ten seconds older than the rest.
+    return console.until(
+      (now) =>
+        has("critical hdfs/BlocksMissing")(now) &&
+        factsOf(now, "BlocksCorrupt") !== undefined &&
+        factsOf(now, "BlocksMissing")?.["files"] !== "",
+    );
+  }
+
+  it("live: hdfs / corrupt-block: a block whose only replica is damaged is named with its file", async () => {
+    const seen = await damage();
+    expect(factsOf(seen, "BlocksMissing")).toEqual({ count: 1, files: "/damaged", fileCount: 1 });
+    expect(factsOf(seen, "BlocksCorrupt")).toEqual({ count: 1 });
+    await recordCase("corrupt-block", "The only replica of a block was changed on its disk, and then read.");
+  });
+
+  it("live: hdfs / check-files: fsck names the same file, and counts the blocks that are mis-placed", async () => {
+    await damage();
+    const run = await console.recover("hdfs/check-files", "/");
+    expect(outcome(run)).toBe("done");
+    expect(run.steps[0]?.output).toMatch(/^\/damaged: CORRUPT[^]*Mis-replicated blocks:\s+0/m);
+  });
+
+  it("live: hdfs / volume-failed: a DataNode that lost a disk is named, and takes it again when its button restarts it", async () => {
+    await lab.run("h3", "chmod 000 /data/2/hdfs");
+    mend.push(async () => {
+      if (has("degraded hdfs/VolumeFailed")(await console.read()))
+        await lab.run("h3", "chmod 700 /data/2/hdfs; systemctl restart hadoop-hdfs-datanode");
+    });
+    // It looks at a disk when a write to it fails, and writes to each in turn.
+    await lab.attempt(
+      "h3",
+      `head -c 2M /dev/zero | curl -s -T - ${atDataNode("/lopsided", "CREATE&replication=1&overwrite=true")}`,
+    );
+    await remove("/lopsided");
+    await console.until(has("degraded hdfs/VolumeFailed"));
+    // What both balancers have to even out afterwards.
+    await writeOnce("/lopsided", "head -c 80M /dev/zero");
+    const seen = await console.until(only("degraded hdfs/VolumeFailed"));
+    expect(factsOf(seen, "VolumeFailed")).toEqual({ name: "h3:datanode", count: 1 });
+    await recordCase("volume-failed", "One of two disks of a DataNode could no longer be read.");
+    await lab.run("h3", "chmod 700 /data/2/hdfs");
+    await console.until((now) => offered(now).includes("restart-daemon h3:datanode"));
+    expect(outcome(await console.recover("hdfs/restart-daemon", "h3:datanode"))).toBe("done");
+  });
+
+  it("live: hdfs / start-disk-balancer: shows what would move to the disk that was away, and how much has", async () => {
+    const seen = await console.until((now) => offered(now).includes("start-disk-balancer h3:datanode"));
+    expect(balanceOf(seen, "volumes")?.plan?.moves).toMatchObject([
+      { from: "h3:datanode /data/1/hdfs", to: "h3:datanode /data/2/hdfs" },
+    ]);
+    await recordCase("healthy-uneven", "80 MiB with one replica were written to one disk of one DataNode.");
+    expect(outcome(await console.recover("hdfs/start-disk-balancer", "h3:datanode"))).toBe("done");
+    await console.until((now) => Number(factsOf(now, "DiskBalancerRunning")?.["movedBytes"]) > 0);
+    await recordCase("disk-balancing", "The disk balancer of one DataNode is at work.");
+  });
+
+  it("live: hdfs / stop-disk-balancer: ends it midway, as the DataNode then tells", async () => {
+    expect(outcome(await console.recover("hdfs/stop-disk-balancer", "h3:datanode"))).toBe("done");
+    expect(await lab.run("h3", "curl -s 'h3:9864/jmx?qry=Hadoop:service=DataNode,name=DataNodeInfo'")).toContain(
+      "PLAN_CANCELLED",
+    );
+  });
+
+  it("live: hdfs / start-balancer: shows what would move, runs with the chosen bandwidth, and tells what is left", async () => {
+    const seen = await console.until((now) => offered(now).includes("start-balancer 10 MiB/s"));
+    const moves = balanceOf(seen, "used")?.plan?.moves ?? [];
+    expect(new Set(moves.map(({ from }) => from))).toEqual(new Set(["h3:datanode"]));
+    const bytes = moves.reduce((sum, move) => sum + Number(move.bytes.state === "known" && move.bytes.value), 0);
+    expect(outcome(await console.recover("hdfs/start-balancer", "10 MiB/s"))).toBe("done");
+    // More than one round moves.
+    await console.until((now) => Number(factsOf(now, "BalancerRunning")?.["leftBytes"]) < bytes - (3 << 20), 180_000);
+    await recordCase("balancing", "The balancer is at work.");
+  });
+
+  it("live: hdfs / stop-balancer: ends it midway, and nothing starts it again", async () => {
+    for (const path of ["/lopsided", "/system"]) mend.push(() => remove(path));
+    const host = active(await console.until(has("watch hdfs/BalancerRunning")));
+    const shell = (await lab.run(host, "pgrep -o -u hdfs -f 'hdfs-balancer rounds /var'")).trim();
+    const run = await console.recover("hdfs/stop-balancer", host);
+    expect(outcome(run)).toBe("done");
+    expect(run.steps[0]?.step.shown).toContain(`-TERM ${shell}`);
+    expect(await lab.run(host, "ps -ww -u hdfs -o args")).not.toContain("-threshold");
+    expect(balanceOf(await console.read(), "used")?.verdict).toBe("skewed");
   });
 
   it("live: hdfs / failover: hands the active role over, as `hdfs haadmin` then tells", async () => {
     const old = await wellActive();
     expect(outcome(await console.recover("hdfs/failover", `${otherThan(old)}:namenode`))).toBe("done");
     expect(await tool("haadmin -getAllServiceState")).toMatch(new RegExp(`^${otherThan(old)}:8020\\s+active`, "m"));
-  });
-
-  it("live: hdfs / restart-daemon: a DataNode that runs is restarted while every block has all its replicas, and no active NameNode is", async () => {
-    expect(await console.plan("hdfs/restart-daemon", `${await wellActive()}:namenode`)).toMatchObject({
-      state: "refused",
-    });
-    expect(outcome(await console.recover("hdfs/restart-daemon", "h3:datanode"))).toBe("done");
   });
 
   it("live: hdfs / leader-killed: the other NameNode takes over, the dead one is named, and its button starts it as the standby", async () => {
@@ -191,9 +324,64 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("hdfs/restart-daemon", `${old}:zkfc`))).toBe("done");
   });
 
+  /** One that was long without ZooKeeper may have ended itself. */
+  const startControllers = () =>
+    Promise.all(["h1", "h2"].map((host) => lab.run(host, "systemctl start hadoop-hdfs-zkfc")));
+
+  it("live: hdfs / force-active: of two standbys whose failover controllers are gone one is made active by force, and its controller is started first", async () => {
+    const first = await wellActive();
+    mend.push(startControllers);
+    for (const host of [otherThan(first), first]) await lab.run(host, "systemctl stop hadoop-hdfs-zkfc");
+    await lab.run(
+      "h3",
+      `echo Y | runuser -u hdfs -- hdfs haadmin -ns lab -transitionToStandby --forcemanual ${first.replace("h", "nn")}`,
+    );
+    await console.until((now) => offered(now).includes(`force-active ${first}:namenode`));
+    await recordCase(
+      "controllers-gone",
+      "Both failover controllers were stopped, and the active NameNode made a standby.",
+    );
+    expect(outcome(await console.recover("hdfs/force-active", `${first}:namenode`))).toBe("done");
+    expect(await console.plan("hdfs/restart-daemon", `${otherThan(first)}:zkfc`)).toMatchObject({
+      objections: [{ code: "hdfs/controller-first" }],
+    });
+    expect(outcome(await console.recover("hdfs/restart-daemon", `${first}:zkfc`))).toBe("done");
+    // The next scenario needs both in the election, which one joins a moment after it answers.
+    const joined = () =>
+      lab.run(otherThan(first), "cat /var/log/hadoop/*zkfc*.log | grep -c 'Successfully transitioned'");
+    const before = await joined();
+    await startControllers();
+    await expect.poll(joined, { timeout: 120_000, interval: 500 }).not.toBe(before);
+  });
+
+  it("live: hdfs / zookeeper-cut: an active NameNode whose host loses ZooKeeper alone is replaced, and is not counted on", async () => {
+    const old = await wellActive();
+    await lab.faults.cutPort(old, 2181);
+    mend.push(startControllers, () => lab.faults.healPorts(old));
+    const seen = await console.until((now) => active(now) === otherThan(old) && only("degraded hdfs/NoZooKeeper")(now));
+    expect(factsOf(seen, "NoZooKeeper")).toMatchObject({ members: `${old}:zkfc` });
+    expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
+    expect(offered(seen)).not.toContain(`failover ${old}:namenode`);
+    await recordCase("zookeeper-cut", "The host of the active NameNode was cut off from the client port of ZooKeeper.");
+  });
+
+  it("live: hdfs / zookeeper-lost: that ZooKeeper has no quorum, and HDFS therefore cannot fail over, is one finding", async () => {
+    const first = await wellActive();
+    mend.push(startControllers);
+    for (const host of ["h2", "h3"]) {
+      await lab.faults.kill(host, "zookeeper");
+      mend.push(() => lab.faults.revive(host, "zookeeper"));
+    }
+    const seen = await console.until(only("degraded hdfs/ZooKeeperQuorumLost"));
+    expect(active(seen)).toBe(first);
+    expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
+    expect(offered(seen)).not.toContain(`failover ${otherThan(first)}:namenode`);
+    await recordCase("zookeeper-lost", "Two of three servers of ZooKeeper were killed.");
+  });
+
   it("live: hdfs / leave-safe-mode: one that somebody left on is named and ended at both NameNodes", async () => {
     await tool("dfsadmin -safemode enter");
-    mend.push(() => tool("dfsadmin -safemode leave"));
+    mend.push(async () => isWell(await console.read()) || tool("dfsadmin -safemode leave"));
     const seen = await console.until(
       (now) => has("critical hdfs/SafeModeOn")(now) && has("degraded hdfs/StandbyNotReady")(now),
     );
@@ -225,6 +413,95 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("hdfs/restart-daemon", "h3:journalnode"))).toBe("done");
   });
 
+  it("live: hdfs / restart-daemon: a JournalNode that runs is restarted while the others make a majority, and no active NameNode is", async () => {
+    expect(await console.plan("hdfs/restart-daemon", `${await wellActive()}:namenode`)).toMatchObject({
+      state: "refused",
+    });
+    await console.until((now) => offered(now).includes("restart-daemon h2:journalnode"));
+    expect(outcome(await console.recover("hdfs/restart-daemon", "h2:journalnode"))).toBe("done");
+  });
+
+  it("live: hdfs / save-namespace: the standby writes a new image, which costs clients nothing", async () => {
+    const standby = otherThan(await wellActive());
+    const images = "ls /var/lib/hadoop/name/current | grep -c '^fsimage_[0-9]*$'";
+    const before = await lab.run(standby, images);
+    expect(outcome(await console.recover("hdfs/save-namespace", `${standby}:namenode`))).toBe("done");
+    expect(Number(await lab.run(standby, images))).toBeGreaterThanOrEqual(Number(before));
+  });
+
+  it("live: hdfs / bootstrap-standby: a NameNode that lost its data is named, and set up anew from the active one, also after JournalNodes were restarted", async () => {
+    const lost = otherThan(await wellActive());
+    await lab.run(lost, "systemctl stop hadoop-hdfs-namenode; rm -r /var/lib/hadoop/name");
+    await console.until(only("degraded hdfs/NoImage"));
+    expect(outcome(await console.recover("hdfs/bootstrap-standby", `${lost}:namenode`))).toBe("done");
+  });
+
+  it("live: hdfs / restart-datanodes: each is stopped only when the one before has reported its blocks, and files stay readable", async () => {
+    await console.until((now) => offered(now).includes("restart-datanodes all"));
+    const runId = await console.begin("hdfs/restart-datanodes", "all");
+    const read = await tool("dfs -cat /a-file-of-seven-blocks | wc -c");
+    expect(outcome(await console.ended(runId))).toBe("done");
+    expect(read).toBe(await lab.run("h3", "wc -c </opt/hadoop/lib/hadoop-hdfs-3.4.3.jar"));
+  });
+
+  it(
+    "live: hdfs / rolling-restart: every daemon is restarted, the active NameNode last and after a failover",
+    { timeout: 900_000 },
+    async () => {
+      const seen = await console.until((now) => offered(now).includes("rolling-restart all"));
+      const units = ["journalnode", "namenode", "zkfc", "datanode"].map((one) => `hadoop-hdfs-${one}`).join(" ");
+      const before = await runsOfUnits(lab, units);
+      const run = await console.recover("hdfs/rolling-restart", "all");
+      expect(outcome(run)).toBe("done");
+      expect((await runsOfUnits(lab, units)).filter((one) => !before.includes(one))).toHaveLength(seen.members.length);
+      expect(run.steps.at(-1)?.step.turnOf).toBe(`${active(seen)}:namenode`);
+      expect(outcome(await console.recover("hdfs/failover", `${active(seen)}:namenode`))).toBe("done");
+    },
+  );
+
+  /** Restarts both NameNodes, with their failover controllers or without. */
+  async function restartNameNodes(isAutomatic: boolean): Promise<void> {
+    const script = `systemctl stop hadoop-hdfs-zkfc hadoop-hdfs-namenode
+sed -i '/automatic-failover.enabled/s/${!isAutomatic}/${isAutomatic}/' /etc/hadoop/conf/hdfs-site.xml
+systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
+    await Promise.all(["h1", "h2"].map((host) => lab.run(host, script)));
+    await console.change("h1:namenode", {});
+  }
+
+  it("live: hdfs / make-active: without failover controllers two standbys stay so until one is made active; then it hands over to the other", async () => {
+    // The next scenario brings the controllers back, with the restart that it needs anyway.
+    await restartNameNodes(false);
+    mend.push(async () => active(await console.read()) !== "" || restartNameNodes(true));
+    await console.until((now) => offered(now).includes("make-active h1:namenode"));
+    await recordCase("both-standby", "Automatic failover was switched off and both NameNodes restarted.");
+    expect(outcome(await console.recover("hdfs/make-active", "h1:namenode"))).toBe("done");
+    await console.until((now) => offered(now).includes("failover h2:namenode"));
+    expect(outcome(await console.recover("hdfs/failover", "h2:namenode"))).toBe("done");
+    expect(await tool("haadmin -getAllServiceState")).toMatch(/^h2:8020\s+active/m);
+  });
+
+  it("live: hdfs / safe-mode-waits: NameNodes that start while blocks are missing stay in safe mode, which no button ends; starting the DataNode does", async () => {
+    await writeOnce("/single", "echo once");
+    mend.push(() => remove("/single"));
+    // Or both would start without knowing of its block.
+    await tool("dfsadmin -rollEdits");
+    await kill("h3", "datanode");
+    await restartNameNodes(true);
+    const seen = await console.until((now) =>
+      /needs additional 1 blocks/.test(String(factsOf(now, "SafeModeOn")?.["said"])),
+    );
+    expect(seen.tolerances[2]).toMatchObject({ has: null });
+    expect(offered(seen).filter((one) => /^leave-safe-mode|:datanode$/.test(one))).toEqual([
+      "restart-daemon h3:datanode",
+    ]);
+    await recordCase(
+      "safe-mode-waits",
+      "Both NameNodes were restarted while the DataNode with the only replica of a block was dead.",
+    );
+    expect(outcome(await console.recover("hdfs/restart-daemon", "h3:datanode"))).toBe("done");
+    await console.until(isWell);
+  });
+
   it("live: hdfs / empty-datanode: is refused while files want a replica on every DataNode; else its blocks are copied to the others", async () => {
     expect(await console.plan("hdfs/empty-datanode", "h3:datanode")).toMatchObject({
       state: "refused",
@@ -240,9 +517,27 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("after-emptying", "One of three DataNodes was emptied.");
   });
 
-  it("live: hdfs / return-datanode: a DataNode that was emptied takes blocks again", async () => {
+  it("live: hdfs / refresh-nodes: lists that were changed by hand take effect, and are refused while they differ", async () => {
+    const write = (host: string, names: string) => lab.run(host, `echo ${names} >/etc/hadoop/conf/dfs.exclude`);
+    for (const [names, state] of [
+      ["", "In Service"],
+      ["h3", "Decommissioned"],
+    ] as const) {
+      await write("h1", names);
+      expect(await console.plan("hdfs/refresh-nodes", "all")).toMatchObject({
+        objections: [{ code: "hdfs/list-differs" }],
+      });
+      await write("h2", names);
+      expect(outcome(await console.recover("hdfs/refresh-nodes", "all"))).toBe("done");
+      await console.until((now) => stateOf(now, "h3:datanode") === state);
+    }
+  });
+
+  it("live: hdfs / return-datanode: a DataNode that was emptied takes blocks again, by the command line as with Kerberos", async () => {
     mend.push(() => tool("dfs -setrep 3 /a-file-of-seven-blocks"));
-    for (const member of ["h1:namenode", "h2:namenode"]) mend.push(() => console.change(member, { replication: 3 }));
+    for (const member of ["h1:namenode", "h2:namenode"])
+      mend.push(() => console.change(member, { replication: 3, kerberos: false }));
+    await console.change("h1:namenode", { kerberos: true });
     expect(outcome(await console.recover("hdfs/return-datanode", "h3:datanode"))).toBe("done");
     expect(await tool("dfsadmin -report")).not.toContain("Decommissioned");
   });
@@ -295,13 +590,18 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
       mend.push(() =>
         lab.attempt(host, "systemctl reset-failed hadoop-hdfs-namenode; systemctl start hadoop-hdfs-namenode"),
       );
-    const seen = await console.until((now) => has("critical hdfs/JournalQuorumLost")(now) && active(now) === "");
+    // The standby ends too when it tries to take over; a plan made meanwhile would rightly be refused at its approval.
+    const seen = await console.until(
+      (now) => has("critical hdfs/JournalQuorumLost")(now) && inRole(now, "stopped").length === 4,
+      180_000,
+    );
     expect(verdict(seen).filter((said) => said.startsWith("critical"))).toEqual(["critical hdfs/JournalQuorumLost"]);
     await recordCase("quorum-lost", "Two of three JournalNodes were killed, and the active NameNode ended itself.");
     for (const host of ["h2", "h3"])
       expect(outcome(await console.recover("hdfs/restart-daemon", `${host}:journalnode`))).toBe("done");
-    for (const member of inRole(await console.read(), "stopped").filter((one) => one.endsWith(":namenode")))
-      expect(outcome(await console.recover("hdfs/restart-daemon", member))).toBe("done");
+    expect(outcome(await console.recover("hdfs/restart-daemon", "h1:namenode"))).toBe("done");
+    await console.until((now) => active(now) === "h1");
+    expect(outcome(await console.recover("hdfs/restart-daemon", "h2:namenode"))).toBe("done");
   });
 
   it("live: hdfs / disk-full: a NameNode whose disk is full hands over, and is not counted on until there is room", async () => {
@@ -415,6 +715,73 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     );
     return told.flatMap(({ host, says }) => (/"tag.HAState" : "active"/.test(says) ? [host] : []));
   }
+  /** Why it cannot be told of the NameNode whether it is active; undefined where it can. */
+  const unreadFor = ({ findings }: Assessment, host: string): string | undefined =>
+    findings.find(({ code, facts }) => code === "hdfs/DaemonNotRead" && facts["member"] === `${host}:namenode`)?.reason
+      ?.code;
+
+  it("live: hdfs / leader-slow: an active NameNode that keeps its callers waiting while clients write is not called hung, and nobody is offered in its place", async () => {
+    const first = await wellActive();
+    const busy = "/run/at-work";
+    // A block is full after a second or two, and the NameNode asked for the next one.
+    const written = lab.run(
+      "h3",
+      `touch ${busy}; while [ -e ${busy} ]; do head -c 32768 /dev/zero; echo fed >&2; sleep 0.05; done 2>/run/fed | runuser -u hdfs -- hdfs dfs -put -f - /at-work
+echo $(($(wc -l </run/fed) * 32768)) $(runuser -u hdfs -- hdfs dfs -stat %b /at-work)`,
+    );
+    const over = async (): Promise<string> => {
+      await lab.run("h3", `rm -f ${busy}`);
+      return written;
+    };
+    mend.push(over);
+    mend.push(() => lab.faults.resume(first, "hadoop-hdfs-namenode"));
+    await expect
+      .poll(async () => (await lab.attempt("h3", "cat /run/fed")).stdout.length, { timeout: 60_000 })
+      .toBeGreaterThan(100);
+    for (let pauses = 0; pauses < 3; pauses += 1) {
+      const well = await console.until(isWell);
+      expect(active(well)).toBe(first);
+      // For as long as this desktop waits for an answer, which is shorter than its failover controller does.
+      await lab.faults.hang(first, "hadoop-hdfs-namenode");
+      // On a busy machine its threads answer for a moment after the signal.
+      await lab.run(
+        first,
+        "while ps -L -o s= -p $(systemctl show -P MainPID hadoop-hdfs-namenode) | grep -q '[RS]'; do sleep 0.02; done",
+      );
+      // Over a second look it would rightly be called hung.
+      const reading = console.read();
+      let seen = well;
+      while (seen.cycle === well.cycle) {
+        await pause(50);
+        seen = (await console.ask("cluster:read", { clusterId: well.clusterId })) ?? well;
+      }
+      await lab.faults.resume(first, "hadoop-hdfs-namenode");
+      await reading;
+      expectNotGivenUp(seen, first);
+      expect(unreadFor(seen, first) ?? verdict(seen).join()).toMatch(/^hdfs\/silent/);
+    }
+    const [fed, stored] = (await over()).trim().split(" ").map(Number);
+    expect(stored).toBe(fed);
+    expect(stored).toBeGreaterThan(0);
+    expect(await activeNow()).toEqual([first]);
+  });
+
+  it("live: hdfs / leader-alone: an active NameNode that the other one's host alone cannot reach goes on, and nobody is offered in its place", async () => {
+    const first = await wellActive();
+    const other = otherThan(first);
+    // Or the cut might take its leader from ZooKeeper, and with it the active role from the NameNode.
+    await lab.run(other, "systemctl stop zookeeper");
+    mend.push(() => lab.run(other, "systemctl start zookeeper"));
+    await expect
+      .poll(() => lab.run(first, "echo mntr | nc -N 127.0.0.1 2181"), { timeout: 60_000 })
+      .toMatch(/zk_server_state\s+(leader|follower)/);
+    await lab.faults.partition([first], [other]);
+    mend.push(() => lab.faults.healPartitions());
+    const seen = await console.until(has("degraded hdfs/DataNodeDead"));
+    expect(active(seen)).toBe(first);
+    expectNotGivenUp(seen, first);
+    expect(await activeNow()).toEqual([first]);
+  });
 
   it("live: hdfs / leader-unseen: an active NameNode that this desktop alone cannot reach is not called down, and nobody is offered in its place", async () => {
     const first = await wellActive();
@@ -427,5 +794,32 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expectNotGivenUp(await console.until(has("unknown linux/NodeUnreachable")), first);
     expect(await console.plan("hdfs/restart-daemon", `${first}:namenode`)).toMatchObject({ state: "refused" });
     expect(await activeNow()).toEqual([first]);
+  });
+
+  it("live: hdfs / host-gone: after a power cut the other NameNode takes over; the old one is not called stopped, and comes back as the standby", async () => {
+    const old = await wellActive();
+    await lab.faults.switchOff(old);
+    mend.push(() => lab.faults.switchOn(old));
+    const seen = await console.until(
+      (now) => active(now) === otherThan(old) && has("degraded hdfs/DataNodeDead")(now),
+      180_000,
+    );
+    expect(verdict(seen).filter((said) => /^critical|Stopped|Hung/.test(said))).toEqual([]);
+    expect(offered(seen).filter((one) => one.includes(`${old}:`))).toEqual([]);
+    await mendAll(mend);
+    expect(inRole(await console.until(isWell, 180_000), "standby")).toEqual([`${old}:namenode`]);
+  });
+
+  // Last: until it has fetched the older edits, two minutes later, a NameNode that starts may find no good copy of one.
+  it("live: hdfs / renew-journal: a JournalNode that lost its data is named, gets a new journal and is written to again", async () => {
+    await lab.run(
+      "h3",
+      "systemctl stop hadoop-hdfs-journalnode; rm -r /var/lib/hadoop/journal/*; systemctl start hadoop-hdfs-journalnode",
+    );
+    const seen = await console.until(only("degraded hdfs/JournalEmpty"));
+    expect(seen.tolerances[1]).toMatchObject({ needs: 2, has: 2, tolerates: 0 });
+    await recordCase("journal-empty", "One of three JournalNodes lost its directory and was started again.");
+    expect(outcome(await console.recover("hdfs/renew-journal", "h3:journalnode"))).toBe("done");
+    await console.until((now) => now.tolerances[1]?.has === 3);
   });
 });

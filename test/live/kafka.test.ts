@@ -1,15 +1,18 @@
-import { connect } from "node:net";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/assessment";
 import { kafka } from "../../main/engine/kafka";
-import { throttleLists, throttleRates } from "../../main/engine/kafka/answers";
-import type { Fields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
-import { openSession } from "../../main/probe/wire/kafka/session";
+import { brokerResource, throttleLists, throttleRates } from "../../main/engine/kafka/answers";
+import { untilSays } from "../lab/clusters/cluster-recipe";
 import { kafkaPassword } from "../lab/clusters/kafka";
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
+import { factsOf, has, isServed, kafkaAdmin, leader, type Assignment } from "./kafka-admin";
+import { kafkaProducer } from "./kafka-producer";
 import { recordCaseOf } from "./record-case";
 
 const why = whyNoLab("kafka");
@@ -19,28 +22,19 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   let console: Console;
   const mend: (() => Promise<unknown>)[] = [];
 
-  beforeAll(async () => {
-    lab = await startLab("kafka");
-    console = openConsole(lab.sshConfigPath, kafkaPassword);
-    // The first time Kafka is fetched and laid out.
-  }, 900_000);
-  afterEach(async () => {
-    await mendAll(mend);
-    if (console.hasCluster()) await console.until(isServed, 120_000);
-  });
-  afterAll(async () => {
-    await console.close();
-    await lab.stop();
+  shareCluster({
+    start: async () => {
+      lab = await startLab("kafka");
+      console = openConsole(lab.sshConfigPath, kafkaPassword);
+      return { lab, console };
+    },
+    heal: async () => {
+      await mendAll(mend);
+      if (console.hasCluster()) await console.until(isServed, 120_000);
+    },
   });
 
-  /** A broker that was away leads less than before until somebody, or Kafka after minutes, elects the preferred leaders. */
-  const isServed = (seen: Assessment): boolean => verdict(seen).every((one) => one.startsWith("watch "));
-  const has =
-    (said: string) =>
-    (seen: Assessment): boolean =>
-      verdict(seen).includes(said);
-  const leader = (seen: Assessment): string =>
-    seen.members.find(({ role }) => role.state === "known" && role.value === "kafka/role.leader")?.member ?? "";
+  const { askOf, assignments, createTopic, endOf, said, listed } = kafkaAdmin(() => lab, "k3");
   const recordCase = recordCaseOf(kafka, "4.4.0", () => ({ lab, console }));
 
   it("live: kafka / A: finds all brokers and controllers from one broker", async () => {
@@ -58,19 +52,33 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("healthy", "Nothing; looked at twice.");
   });
 
-  it("live: kafka / C: shows how leaders, replicas and data are spread over the brokers", async () => {
-    const { balances } = await console.read();
-    expect(balances.map(({ verdict: said }) => said)).toEqual(["balanced", "balanced", "no-goal"]);
+  it("live: kafka / C: shows how leaders, replicas, data and traffic are spread over brokers, disks and racks", async () => {
+    const { balances } = await console.until(isServed);
+    expect(balances.map((one) => `${one.measure} ${one.shares.length} ${one.verdict}`)).toEqual(
+      [
+        "leaders 3 balanced",
+        "replicas 3 balanced",
+        "bytes 3 no-goal",
+        "messages 3 no-goal",
+        "directories 6 no-goal",
+        "rack-bytes 3 no-goal",
+        "rack-messages 3 no-goal",
+      ].map((one) => `kafka/balance.${one}`),
+    );
   });
 
-  it("live: kafka / D: every controller knows the same leader and epoch", async () => {
-    const { consistency } = await console.read();
-    expect(consistency.witnesses.map(({ verdict: said }) => said)).toEqual(["holds", "holds"]);
+  it("live: kafka / D: every controller knows the same leader and epoch, as `kafka-metadata-quorum` tells", async () => {
+    const seen = await console.until(isServed);
+    expect(seen.consistency.witnesses.map((one) => one.verdict)).toEqual(["holds", "holds", "holds"]);
+    expect(await said("metadata-quorum", "describe --status")).toMatch(
+      new RegExp(`LeaderId:\\s+10${leader(seen).slice(1)}\\n`),
+    );
   });
 
-  it("live: kafka / E: one controller and one broker may fail", async () => {
-    const { tolerances } = await console.read();
+  it("live: kafka / E: one controller, one broker and one rack may fail", async () => {
+    const { tolerances } = await console.until(isServed);
     expect(tolerances.map(({ needs, has: sync, tolerates }) => [needs, sync, tolerates])).toEqual([
+      [2, 3, 1],
       [2, 3, 1],
       [2, 3, 1],
       [2, 3, 1],
@@ -83,6 +91,8 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     const seen = await console.until(has("degraded kafka/PartitionsLackReplicas"));
     expect(verdict(seen)).toContain("degraded kafka/ServerStopped");
     expect(seen.tolerances[2]).toMatchObject({ needs: 2, has: 2, tolerates: 0 });
+    expect(factsOf(seen, "PartitionsLackReplicas")).toMatchObject({ count: await listed("under-replicated") });
+    expect(factsOf(seen, "PartitionsAtMinimum")).toMatchObject({ count: await listed("at-min-isr") });
     await recordCase("member-killed", "One broker was killed and kept dead.");
     expect(await console.plan("kafka/restart-server", "k2")).toMatchObject({ state: "refused" });
     expect(outcome(await console.recover("kafka/restart-server", "k1"))).toBe("done");
@@ -93,23 +103,42 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   });
 
   it("live: kafka / elect-preferred: gives the broker that was away its partitions back", async () => {
-    const seen = await console.until(has("watch kafka/LeadersNotPreferred"));
+    if (verdict(await console.until(isServed)).length === 0) await lab.run("k2", "systemctl restart kafka");
+    const seen = await console.until((now) => isServed(now) && has("watch kafka/LeadersNotPreferred")(now));
     expect(verdict(seen)).toEqual(["watch kafka/LeadersNotPreferred"]);
     await recordCase("leaders-not-preferred", "A broker was restarted, and the others still lead its partitions.");
     expect(outcome(await console.recover("kafka/elect-preferred", "all"))).toBe("done");
-    expect(verdict(await console.read())).toEqual([]);
+    expect(verdict(await console.until(isServed))).toEqual([]);
   });
 
-  it("live: kafka / rolling-restart: every server is restarted while all partitions take writes, the leading controller last", async () => {
+  it("live: kafka / demote-broker: others lead what a broker led, and the undo gives it all back", async () => {
+    const before = await assignments();
+    const run = await console.recover("kafka/demote-broker", "k1");
+    expect(outcome(run)).toBe("done");
+    const after = await assignments();
+    expect([after.filter((one) => one.leader === 1), heldBy(after)]).toEqual([[], heldBy(before)]);
+    await console.approve(await console.ask("recovery:plan-undo", { runId: run.runId }));
+    expect((await console.ended(run.runId)).state).toBe("undone");
+    expect(await assignments()).toEqual(before);
+  });
+
+  it("live: kafka / rolling-restart: every server is restarted once while all partitions take writes, the leading controller last, though it is stopped midway", async () => {
     const last = leader(await console.until(isServed));
-    const run = await console.recover("kafka/rolling-restart", "all");
+    const runId = await console.begin("kafka/rolling-restart", "all");
+    await expect.poll(async () => (await console.run(runId)).steps[0]?.state, { timeout: 60_000 }).toMatch(/sent|kept/);
+    await console.ask("recovery:stop", { runId });
+    expect((await console.ended(runId)).state).toBe("stopped");
+    const pidOfFirst = () => lab.run("k1", "systemctl show -P MainPID kafka");
+    const pid = await pidOfFirst();
+    const run = await console.ended(await console.approve(await console.ask("recovery:plan-rest", { runId })));
+    expect([run.rolling?.leftOut, await pidOfFirst()]).toEqual([["k1"], pid]);
     expect(outcome(run)).toBe("done");
     expect(run.steps.map(({ step }) => step.node).slice(-3, -1)).toEqual([last, last]);
-    expect(verdict(await console.read())).toEqual([]);
+    expect(verdict(await console.until(isServed))).toEqual([]);
   }, 900_000);
 
   it("live: kafka / leader-killed: another controller leads, and the dead one is started", async () => {
-    const old = leader(await console.read());
+    const old = leader(await console.until(isServed));
     await lab.faults.kill(old, "kafka");
     mend.push(() => lab.faults.revive(old, "kafka"));
     const seen = await console.until(
@@ -120,11 +149,13 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("kafka/restart-server", old))).toBe("done");
   });
 
-  it("live: kafka / member-hung: a broker that stands still is hung, not down, and can be ended and started", async () => {
+  it("live: kafka / end-hung-server: a broker that stands still is hung, not down; it is ended, stays down, and is started by its button", async () => {
     await lab.faults.hang("k3", "kafka");
     mend.push(() => lab.faults.resume("k3", "kafka"));
     await console.until(has("degraded kafka/ServerHung"));
     await recordCase("member-hung", "One broker was stopped by SIGSTOP.", () => pause(1_000));
+    expect(outcome(await console.recover("kafka/end-hung-server", "k3"))).toBe("done");
+    expect((await lab.run("k3", "systemctl show -P MainPID kafka")).trim()).toBe("0");
     expect(outcome(await console.recover("kafka/restart-server", "k3"))).toBe("done");
   });
 
@@ -153,6 +184,16 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("minority-partition", "One broker was cut off from all others; the desktop reaches every host.");
   });
 
+  it("live: kafka / split-view: a broker without the controllers goes on saying that it is in service, and is not believed", async () => {
+    await lab.faults.partition(["k1"], ["q1", "q2", "q3"]);
+    mend.push(() => lab.faults.healPartitions());
+    const seen = await console.until(has("degraded kafka/BrokerFenced"));
+    expect(seen.consistency.witnesses.at(-1)).toMatchObject({
+      verdict: "broken",
+      witnesses: [{ says: { value: "k1, k2, k3" }, agrees: false }, { agrees: true }, { agrees: true }],
+    });
+  });
+
   it("live: kafka / majority-partition: from the minority's side it says that it cannot see, never that nobody leads", async () => {
     await lab.faults.partition(["desktop", "k1", "q1"], ["k2", "k3", "q2", "q3"]);
     mend.push(() => lab.faults.healPartitions());
@@ -173,13 +214,15 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("kafka/restart-server", "q1"))).toBe("done");
   });
 
+  const tool = (name: string, words: string): string =>
+    `/opt/kafka/bin/kafka-${name}.sh --bootstrap-server k1:9092 ${words}`;
+
+  async function inBackground(host: string, unit: string, command: string): Promise<void> {
+    await lab.run(host, `systemd-run -q --collect --unit=${unit} bash -c '${command}'`);
+    mend.push(() => lab.run(host, `systemctl stop ${unit}`));
+  }
+
   it("live: kafka / consumer-lag: a group that does not get on and one that falls behind are named, with the lag that Kafka's own tool tells", async () => {
-    const tool = (name: string, words: string): string =>
-      `/opt/kafka/bin/kafka-${name}.sh ${words} --bootstrap-server k1:9092`;
-    const inBackground = async (host: string, unit: string, command: string): Promise<void> => {
-      await lab.run(host, `systemd-run -q --unit=${unit} bash -c '${command}'`);
-      mend.push(() => lab.run(host, `systemctl stop ${unit}`));
-    };
     const often = "--consumer-property auto.commit.interval.ms=100 --consumer-property max.poll.records=20";
     const reads = (topic: string, group: string): string =>
       tool("console-consumer", `--topic ${topic} --group ${group} --from-beginning ${often}`);
@@ -211,7 +254,166 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     );
   }, 600_000);
 
-  it("live: kafka / password: listeners that want a login are read with one, by SCRAM and by PLAIN; a wrong one is told", async () => {
+  it("live: kafka / H: shows messages in, reads that miss the page cache, and open files beside their limit", async () => {
+    const figuresOf = ({ members }: Assessment) =>
+      Object.fromEntries(members[0]?.figures.map(({ name, figure }) => [name, figure]) ?? []);
+    const seen = await console.until((now) => figuresOf(now)["kafka/figure.diskReads"]?.state === "known", 150_000);
+    const limit = await lab.run(
+      "k1",
+      "awk '/open files/ { print $4 }' /proc/$(systemctl show -P MainPID kafka)/limits",
+    );
+    expect(figuresOf(seen)).toMatchObject({
+      "kafka/figure.messages": { state: "known" },
+      "kafka/figure.openFiles": { state: "known" },
+      "kafka/figure.maxFiles": { value: Number(limit) },
+      "kafka/figure.version": { value: "4.4" },
+    });
+  }, 200_000);
+
+  /** Without this brokers ask the coordinator before a message opens a transaction, as those before 3.6 did not. */
+  async function letLateMessagesIn(isIn: boolean): Promise<void> {
+    const name = "transaction.partition.verification.enable";
+    const config = isIn ? { name, configOperation: 0, value: "false" } : { name, configOperation: 1, value: null };
+    await askOf("k2", "IncrementalAlterConfigs", {
+      resources: [{ resourceType: brokerResource, resourceName: "", configs: [config] }],
+    });
+  }
+
+  it("live: kafka / abort-transaction: one that nobody will ever end is told from an open one, as Kafka's own tool does, and aborted", async () => {
+    // As a cluster has them that nothing befell.
+    await lab.run("k1", tool("leader-election", "--election-type preferred --all-topic-partitions"));
+    const producer = kafkaProducer("k1", (host) => lab.host(host).address);
+    const reads = "--topic payments --group audit --from-beginning --isolation-level read_committed";
+    await inBackground("k2", "audit", tool("console-consumer", reads));
+    // A producer tells itself when it wrote: a quarter of an hour ago Kafka would have aborted what a coordinator knows.
+    const longAgo = Date.now() - 3_600_000;
+    mend.push(() => producer.abort("till-7"));
+    await producer.openTransaction("till-7", "payments", 2, longAgo);
+    mend.push(() => letLateMessagesIn(false));
+    await letLateMessagesIn(true);
+    await producer.leaveHanging("till-8", "payments", 1, longAgo);
+    for (const partition of [1, 2]) await producer.write("payments", partition, 5);
+    const open = ({ consistency }: Assessment) =>
+      consistency.tables.find(({ name }) => name === "kafka/table.transactions")?.rows ?? [];
+    const seen = await console.until(
+      (now) => has("degraded kafka/TransactionHangs")(now) && open(now).length === 2,
+      200_000,
+    );
+    const hanging = seen.findings.filter(({ code }) => code === "kafka/TransactionHangs");
+    expect(hanging.map(({ facts }) => facts["partition"])).toEqual(["payments-1"]);
+    expect(open(seen).map(({ subject, cells }) => [subject, cells[0]?.state, cells[2]])).toMatchObject([
+      ["payments-1", "none", { value: 6 }],
+      ["payments-2", "known", { value: 6 }],
+    ]);
+    const found = await lab.run("k1", tool("transactions", "find-hanging --topic payments"));
+    expect([...new Set([...found.matchAll(/^payments\s+(\d+)/gm)].map(([, partition]) => partition))]).toEqual(["1"]);
+    await recordCase(
+      "transaction-hanging",
+      "One transaction is open; another was opened by a message that came late, and nobody will end it.",
+      () => pause(31_000),
+    );
+    expect(await console.plan("kafka/abort-transaction", "payments-2")).toMatchObject({ state: "refused" });
+    expect(outcome(await console.recover("kafka/abort-transaction", "payments-1"))).toBe("done");
+  }, 600_000);
+
+  it("live: kafka / renew-directories: a directory that a broker gave up is named as Kafka's own tool does, and a new disk in its place is taken into use", async () => {
+    const directory = "/var/lib/kafka/b";
+    const mended = `chmod 755 ${directory}; chown kafka: ${directory}`;
+    // Without it the broker would not start.
+    const formatted = `[ -e ${directory}/meta.properties ] || grep -v directory.id /var/lib/kafka/a/meta.properties > ${directory}/meta.properties`;
+    mend.push(() => lab.run("k3", `${formatted}; ${mended} ${directory}/*; systemctl restart kafka`));
+    // Every five seconds the broker writes down how far its replicas are, and cannot.
+    await lab.run("k3", `chown root: ${directory}; chmod 500 ${directory}`);
+    const seen = await console.until(has("critical kafka/LogDirectoryFailed"));
+    const table = seen.consistency.tables.find(({ name }) => name === "kafka/table.directories");
+    const row = table?.rows.find(({ subject }) => subject === `k3:${directory}`)?.cells;
+    expect(row?.[0]).toMatchObject({ value: "kafka/directory.failed" });
+    expect(Number(row?.[1]?.state === "known" ? row[1].value : 0)).toBeGreaterThan(0);
+    expect(await lab.run("k1", tool("log-dirs", "--describe --broker-list 3"))).toContain("KafkaStorageException");
+    await recordCase("directory-failed", "One of two log directories of a broker could not be written any more.");
+    const refusedFor = (reason: string) =>
+      console.until(async () => {
+        const answer = await console.plan("kafka/renew-directories", "k3");
+        return answer.state === "refused" && answer.objections.some(({ code }) => code === reason);
+      });
+    await refusedFor("kafka/directory-closed");
+    await lab.run("k3", `rm -rf ${directory}/*; ${mended}; echo "/dev/sdz1 ${directory} ext4" >> /etc/fstab`);
+    mend.push(() => lab.run("k3", "sed -i /sdz1/d /etc/fstab"));
+    await refusedFor("kafka/directory-not-mounted");
+    await lab.run("k3", "sed -i /sdz1/d /etc/fstab");
+    expect(outcome(await console.recover("kafka/renew-directories", "k3"))).toBe("done");
+    mend.length = 0;
+  }, 300_000);
+
+  it("live: kafka / two-brokers-killed: what refuses writes and what nobody leads is named, and the broker that has it is started", async () => {
+    const producer = kafkaProducer("k3", (host) => lab.host(host).address);
+    mend.push(() => said("topics", "--delete --topic drafts"));
+    await createTopic("drafts", [1, 2]);
+    // All copies have these.
+    await producer.write("drafts", 0, 3);
+    await lab.faults.kill("k2", "kafka");
+    mend.push(() => lab.faults.revive("k2", "kafka"));
+    await producer.write("drafts", 0, 7);
+    await lab.faults.kill("k1", "kafka");
+    mend.push(() => lab.faults.revive("k1", "kafka"));
+    const seen = await console.until(
+      (now) => has("critical kafka/PartitionsReadOnly")(now) && has("critical kafka/PartitionsOffline")(now),
+    );
+    const offline = seen.findings.find(({ code }) => code === "kafka/PartitionsOffline");
+    expect(offline?.facts).toMatchObject({ partitions: "drafts-0" });
+    expect(factsOf(seen, "HasLastCopies")).toMatchObject({ member: "k1" });
+    await recordCase("two-brokers-killed", "Two of three brokers were killed and kept dead.");
+    expect(outcome(await console.recover("kafka/restart-server", "k1"))).toBe("done");
+  }, 300_000);
+
+  it("live: kafka / elect-unclean: a replica falls out of sync while its leader is written to; when that dies, as many messages are lost as the plan says", async () => {
+    const producer = kafkaProducer("k3", (host) => lab.host(host).address);
+    mend.push(() => said("topics", "--delete --topic notes"));
+    await createTopic("notes", [1, 2]);
+    await producer.write("notes", 0, 3);
+    await lab.faults.partition(["k1"], ["k2"]);
+    mend.push(() => lab.faults.healPartitions());
+    await producer.write("notes", 0, 7);
+    const shrunk = await console.until(has("degraded kafka/PartitionsLackReplicas"));
+    expect(verdict(shrunk).filter((one) => /Stopped|Hung|Fenced/.test(one))).toEqual([]);
+    const written = await endOf("k1", "notes");
+    await untilSays(lab.run, "k1", "cat /var/lib/kafka/?/replication-offset-checkpoint", `notes 0 ${written}\n`);
+    await lab.faults.kill("k1", "kafka");
+    mend.push(() => lab.faults.revive("k1", "kafka"));
+    const seen = await console.until((now) => factsOf(now, "HasLastCopies") !== undefined);
+    expect(factsOf(seen, "PartitionsOffline")).toMatchObject({ count: await listed("unavailable") });
+    await recordCase(
+      "last-copy-killed",
+      "A replica fell out of sync, seven more messages came, and its leader was killed.",
+    );
+    const answer = await console.plan("kafka/elect-unclean", "notes");
+    expect(answer).toMatchObject({
+      plan: { risk: "R3", warnings: [{ facts: { messages: written - 3 } }, { facts: { members: "k1" } }] },
+    });
+    expect(outcome(await console.ended(await console.approve(answer)))).toBe("done");
+    expect(await endOf("k2", "notes")).toBe(3);
+  }, 300_000);
+
+  it("live: kafka / disk-full: a disk that fills up is named before it ends its broker, which is started when there is room; the report tells of it", async () => {
+    mend.push(() => lab.run("k2", "rm -f /var/lib/kafka/large /var/lib/kafka/.lab-*; systemctl start kafka"));
+    await lab.run("k2", "cd /var/lib/kafka; fallocate -l $(($(df --output=avail . | tail -1) - 4000))k large");
+    await console.until(has("degraded kafka/LogDirectoryFull"));
+    await lab.faults.fillDisk("k2");
+    const seen = await console.until(async (now) => {
+      await lab.faults.keepDiskFull("k2");
+      return has("degraded kafka/ServerStopped")(now);
+    });
+    expect(verdict(seen).filter((one) => one.startsWith("critical kafka"))).toEqual([]);
+    await lab.run("k2", "rm /var/lib/kafka/large");
+    expect(outcome(await console.recover("kafka/restart-server", "k2"))).toBe("done");
+    await console.ask("report:export", { clusterId: seen.clusterId, format: "html", language: "en" });
+    const [report = ""] = readdirSync(console.directory).filter((name) => name.endsWith(".html"));
+    expect(readFileSync(join(console.directory, report), "utf8")).toContain("Start k2");
+    // A host's disks are read once a minute, and at once where the cluster is kept anew.
+    await console.change("k2", {});
+  }, 300_000);
+
+  it("live: kafka / password: listeners that want a login are read with one, by SCRAM and by PLAIN, and a controller's over TLS; a wrong one is told", async () => {
     await lab.run(
       "k1",
       `/opt/kafka/bin/kafka-configs.sh --bootstrap-server k1:9092 --alter --entity-type users --entity-name reader --add-config 'SCRAM-SHA-512=[password=${kafkaPassword}]'`,
@@ -222,6 +424,10 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     };
     await logInto("k1", "reader");
     await logInto("k2", "reader");
+    const guarded = (port: number, tls: boolean, user: string) =>
+      console.change("q1", { port, controllerPort: port, tls, controllerTls: tls, user });
+    mend.push(() => guarded(9093, false, ""));
+    await guarded(9095, true, "reader");
     expect((await console.until(isServed)).members.map(({ role }) => role.state)).toEqual(Array(6).fill("known"));
     await logInto("k3", "stranger");
     const reasonOfK3 = ({ findings }: Assessment): string | undefined =>
@@ -252,33 +458,6 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(verdict(seen).filter((said) => /Stopped|Hung/.test(said))).toEqual([]);
     await recordCase("one-node-silent", "The desktop was cut off from one host.");
   });
-
-  interface Assignment {
-    readonly topic: string;
-    readonly partition: number;
-    readonly leader: number;
-    readonly replicas: readonly number[];
-  }
-
-  async function askOf(broker: string, request: KafkaRequest, body: Fields): Promise<Fields> {
-    const socket = connect({ host: lab.host(broker).address, port: 9092 });
-    const session = await openSession(socket, { service: "Kafka", node: broker });
-    return session.ask(request, body).finally(() => session.drop());
-  }
-
-  async function assignments(): Promise<readonly Assignment[]> {
-    const { topics } = await askOf("k2", "Metadata", { topics: null, allowAutoTopicCreation: false });
-    return (topics as readonly Fields[])
-      .flatMap(({ name, partitions }) =>
-        (partitions as readonly Fields[]).map((one) => ({
-          topic: String(name),
-          partition: Number(one["partitionIndex"]),
-          leader: Number(one["leaderId"]),
-          replicas: one["replicaNodes"] as readonly number[],
-        })),
-      )
-      .sort((one, other) => one.topic.localeCompare(other.topic) || one.partition - other.partition);
-  }
 
   /** Of three copies on three brokers none could leave: two copies each, on these brokers in turn, the first leading. */
   async function withTwoCopies(brokers: readonly [number, ...number[]]): Promise<readonly Assignment[]> {
@@ -345,10 +524,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     while (!(await console.run(runId)).steps.some(({ state }) => state === "kept")) await pause(100);
     await console.ask("recovery:stop", { runId });
     expect((await console.ended(runId)).state).toBe("stopped");
-    const undo = await console.ask("recovery:plan-undo", { runId });
-    if (undo.state !== "planned") throw new Error(JSON.stringify(undo.objections));
-    const { planId, fingerprint } = undo.plan;
-    await console.ask("recovery:approve", { planId, fingerprint, typed: "kafka", reason: "a test" });
+    await console.approve(await console.ask("recovery:plan-undo", { runId }));
     expect((await console.ended(runId)).state).toBe("undone");
     expect(await assignments()).toEqual(before);
     expect(outcome(await console.recover("kafka/empty-broker", "k1"))).toBe("done");
@@ -357,14 +533,45 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("broker-emptied", "All partitions were moved off one broker.", () => pause(1_000));
   });
 
-  it("live: kafka / spread-partitions: the empty broker gets its share, and Kafka's own tool finds nothing left to do", async () => {
-    await layOn([2, 3]);
+  it("live: kafka / relieve-broker: a broker that holds more data than the others gives a large partition away", async () => {
+    const before = await layOn([1, 2, 3]);
+    const heavy = before.filter(({ topic, replicas }) => topic === "orders" && isDeepStrictEqual(replicas, [1, 2]));
+    expect(heavy.length).toBeGreaterThan(1);
+    const producer = kafkaProducer("k1", (host) => lab.host(host).address);
+    for (const { topic, partition } of heavy)
+      for (let time = 0; time < 12; time += 1) await producer.write(topic, partition, 1, "x".repeat(900_000));
+    expect(outcome(await console.recover("kafka/relieve-broker", "k1"))).toBe("done");
+    const after = await assignments();
+    const stays = heavy.filter(({ topic, partition }) =>
+      after.some((one) => one.topic === topic && one.partition === partition && one.replicas.includes(1)),
+    );
+    expect(stays.length).toBeLessThan(heavy.length);
+    expect(verdict(await console.read()).filter((one) => /Throttle/.test(one))).toEqual([]);
+  });
+
+  it("live: kafka / spread-partitions: the empty broker gets its share as evenly as Kafka's own tool proposes or better, which then finds nothing left to do", async () => {
+    const before = await layOn([2, 3]);
+    const topics = [...new Set(before.map(({ topic }) => topic))].map((topic) => ({ topic }));
+    await lab.run("k3", `echo '${JSON.stringify({ version: 1, topics })}' >/tmp/topics.json`);
+    const generated = await said(
+      "reassign-partitions",
+      "--generate --topics-to-move-json-file /tmp/topics.json --broker-list 1,2,3",
+    );
+    const { partitions } = JSON.parse(generated.trim().split("\n").at(-1) ?? "") as {
+      readonly partitions: readonly Assignment[];
+    };
+    const proposed = heldBy(partitions);
+    const answer = await console.plan("kafka/spread-partitions", "all");
+    const estimated = Number(answer.state === "planned" && answer.plan.warnings.at(-1)?.facts["replicas"]);
+    // The tool throws dice, by a replica for every three partitions at most.
+    expect(Math.abs(estimated - (proposed[0] ?? 0))).toBeLessThanOrEqual(before.length / 3);
     expect(outcome(await console.recover("kafka/spread-partitions", "all"))).toBe("done");
     const after = await assignments();
     const held = heldBy(after);
     expect(Math.max(...held) - Math.min(...held)).toBeLessThanOrEqual(1);
-    const said = await reassign(after, "--verify --preserve-throttles");
-    expect(said.match(/is completed/g)).toHaveLength(after.length);
+    expect(Math.max(...held)).toBeLessThanOrEqual(Math.max(...proposed));
+    const verified = await reassign(after, "--verify --preserve-throttles");
+    expect(verified.match(/is completed/g)).toHaveLength(after.length);
     expect(verdict(await console.read()).filter((one) => /BrokerEmpty|NotPreferred|Throttle/.test(one))).toEqual([]);
   });
 });

@@ -2,14 +2,16 @@ import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/assessment";
 import type { DiscoveredCluster } from "../../contract/inventory";
 import { patroni } from "../../main/engine/patroni";
 import { isWanted, openRecorder } from "../engine/recorder";
 import { makeAuthority } from "../lab/certificates";
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
+import { watchTakeover } from "./why-takeover";
 
 const why = whyNoLab();
 const all = ["t1", "t2", "t3"];
@@ -21,17 +23,16 @@ describe.skipIf(why !== null)(`Patroni on the lab ${why ?? ""}`, { timeout: 300_
   let console: Console;
   const mend: (() => Promise<unknown>)[] = [];
 
-  beforeAll(async () => {
-    lab = await startLab("patroni");
-    console = openConsole(lab.sshConfigPath);
-  });
-  afterEach(async () => {
-    await mendAll(mend);
-    if (console.hasCluster()) await console.until(isWell, 120_000);
-  });
-  afterAll(async () => {
-    await console.close();
-    await lab.stop();
+  shareCluster({
+    start: async () => {
+      lab = await startLab("patroni");
+      console = openConsole(lab.sshConfigPath);
+      return { lab, console };
+    },
+    heal: async () => {
+      await mendAll(mend);
+      if (console.hasCluster()) await console.until(isWell, 120_000);
+    },
   });
 
   const isWell = (seen: Assessment): boolean => own(seen).length === 0;
@@ -276,6 +277,13 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     expect(leader(await console.until(only("watch patroni/Paused")))).toBe(first);
   });
 
+  it("live: patroni / rolling-restart: the server of every member is restarted, the leader's last", async () => {
+    const first = await wellLeader();
+    const run = await console.recover("patroni/rolling-restart", "all");
+    expect([outcome(run), run.steps.length, run.steps.at(-1)?.step.node]).toEqual(["done", 3, first]);
+    expect(await wellLeader()).toBe(first);
+  });
+
   it("live: patroni / reinitialize: a replica's data are copied anew while Patroni is paused", async () => {
     const first = await wellLeader();
     const [replica = ""] = others(first);
@@ -376,12 +384,14 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
 
   it("live: patroni / leader-killed: with its Patroni kept dead another leads, and starting it makes it follow", async () => {
     const old = await wellLeader();
+    const expectTold = await watchTakeover(lab, console, mend);
     await lab.faults.kill(old, "patroni");
     mend.push(() => lab.faults.revive(old, "patroni"));
     await console.until(
       (now) => leader(now) !== "" && leader(now) !== old && isOneLed(now) && has("PatroniStopped")(now),
       90_000,
     );
+    await expectTold(old);
     await recordCase("leader-killed", "Patroni and PostgreSQL of the leader were killed and kept dead; another leads.");
     expect(await console.plan("patroni/failover", others(old)[0] ?? "")).toMatchObject({ state: "refused" });
     expect(outcome(await console.recover("patroni/restart-patroni", old))).toBe("done");

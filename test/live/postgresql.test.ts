@@ -1,10 +1,11 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/assessment";
 import type { RunRecord } from "../../contract/recovery";
 import { postgresql } from "../../main/engine/postgresql";
 import { isWanted, openRecorder } from "../engine/recorder";
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
 
 const why = whyNoLab();
@@ -18,25 +19,24 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
   let console: Console;
   const mend: (() => Promise<unknown>)[] = [];
 
-  beforeAll(async () => {
-    lab = await startLab("postgresql");
-    // A cut link is noticed by either side after its time only; the usual minute is spared.
-    await sql("p1", `alter role postgres password '${password}'`);
-    for (const host of all) {
-      await sql(host, "alter system set wal_receiver_timeout = '5s'");
-      await sql(host, "alter system set wal_sender_timeout = '5s'");
-      await sql(host, "select pg_reload_conf()");
-      await lab.run(host, `echo '*:*:*:postgres:${password}' >> /var/lib/postgresql/.pgpass`);
-    }
-    console = openConsole(lab.sshConfigPath, password);
-  });
-  afterEach(async () => {
-    await mendAll(mend);
-    if (console.hasCluster()) await console.until(isWell, 180_000);
-  });
-  afterAll(async () => {
-    await console.close();
-    await lab.stop();
+  shareCluster({
+    start: async () => {
+      lab = await startLab("postgresql");
+      // A cut link is noticed by either side after its time only; the usual minute is spared.
+      await sql("p1", `alter role postgres password '${password}'`);
+      for (const host of all) {
+        await sql(host, "alter system set wal_receiver_timeout = '5s'");
+        await sql(host, "alter system set wal_sender_timeout = '5s'");
+        await sql(host, "select pg_reload_conf()");
+        await lab.run(host, `echo '*:*:*:postgres:${password}' >> /var/lib/postgresql/.pgpass`);
+      }
+      console = openConsole(lab.sshConfigPath, password);
+      return { lab, console };
+    },
+    heal: async () => {
+      await mendAll(mend);
+      if (console.hasCluster()) await console.until(isWell, 180_000);
+    },
   });
 
   /** Without what the hosts have to say. */
@@ -152,6 +152,20 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     await console.keep(cluster!, "postgresql");
     await console.until(isWell);
     expect(console.asked.map((one) => one.kind)).toEqual(["engine-password"]);
+  });
+
+  it("live: postgresql / local-only: a server that listens on its own host alone is found, as Debian sets it up", async () => {
+    const [standby = ""] = others(await wellPrimary());
+    const listen = (where: string): Promise<string> =>
+      lab.run(
+        standby,
+        `cd / && runuser -u postgres -- psql -qc "alter system set listen_addresses = '${where}'" && systemctl restart ${unit}`,
+      );
+    mend.push(() => listen("*"));
+    await listen("localhost");
+    const { clusters, problems } = await console.discover(standby);
+    const found = clusters.flatMap(({ members }) => members).find(({ node }) => node === standby);
+    expect([problems, found?.settings.host]).toEqual([[], "localhost"]);
   });
 
   it("live: postgresql / virtual-address: a primary that a standby knows by a virtual address is found once, and known to feed it", async () => {
@@ -508,6 +522,52 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     const seen = await console.until((now) => primary(now) === heir && !left(now).join().includes("unknown"));
     expect(left(seen)).toEqual(["degraded postgresql/ServerStopped"]);
     expect(outcome(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
+  });
+
+  it("live: postgresql / start-primary: a killed primary is started again with what no standby had received, and they follow it", async () => {
+    const old = await wellPrimary();
+    await part(old);
+    const seen = await console.until((now) => offered(now, "start-primary").length > 0);
+    expect([offered(seen, "start-primary"), offered(seen, "failover").length > 0]).toEqual([[old], true]);
+    expect(outcome(await console.recover("postgresql/start-primary", old))).toBe("done");
+    expect(primary(await console.until(isWell))).toBe(old);
+    await replayed(others(old)[0] ?? "", (await sql(old, "select pg_current_wal_lsn()")).trim());
+    for (const one of [old, others(old)[0] ?? ""]) expect(await sql(one, "select * from lost_in_the_cut")).toBe("1\n");
+    await sql(old, "drop table lost_in_the_cut");
+  });
+
+  it("live: postgresql / start-primary: after a failover the old primary is not started, and the new one is when it is killed in turn", async () => {
+    const old = await wellPrimary();
+    await lab.faults.kill(old, unit);
+    const [heir = ""] = await heirs();
+    expect(outcome(await console.recover("postgresql/failover", heir))).toBe("done");
+    await expect(console.recover("postgresql/start-primary", old)).rejects.toThrow("is-the-primary-now");
+    await lab.faults.kill(heir, unit);
+    mend.push(() =>
+      Promise.all(
+        [old, heir].map((one) =>
+          lab.run(one, `rm -f /run/systemd/system/${unit}.service.d/90-kept-dead.conf; systemctl daemon-reload`),
+        ),
+      ),
+    );
+    const seen = await console.until((now) => offered(now, "start-primary").length > 0);
+    expect(offered(seen, "start-primary")).toEqual([heir]);
+    expect(outcome(await console.recover("postgresql/start-primary", heir))).toBe("done");
+    expect(await primariesNow()).toEqual([heir]);
+    expect(outcome(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
+  });
+
+  it("live: postgresql / start-standby: a killed standby is started again, also while there is no primary", async () => {
+    const old = await wellPrimary();
+    const [standby = ""] = others(old);
+    for (const host of [standby, old]) {
+      await lab.faults.kill(host, unit);
+      mend.push(() => lab.faults.revive(host, unit));
+    }
+    await console.until((now) => offered(now, "start-standby").length > 0 && offered(now, "start-primary").length > 0);
+    expect(outcome(await console.recover("postgresql/start-standby", standby))).toBe("done");
+    expect(outcome(await console.recover("postgresql/start-primary", old))).toBe("done");
+    expect(primary(await console.until(isWell))).toBe(old);
   });
 
   it("live: postgresql / rejoin-as-standby: an old primary that wrote nothing alone joins without a rewind", async () => {

@@ -1,10 +1,12 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/assessment";
 import type { RunRecord } from "../../contract/recovery";
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
-import { openConsole, outcome, verdict, type Console } from "./console";
+import { shareCluster } from "./between-scenarios";
+import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
 import { writeMany, writeTo } from "./redis-writer";
+import { watchTakeover } from "./why-takeover";
 
 const why = whyNoLab();
 const redis = "redis-server";
@@ -13,26 +15,24 @@ const all = ["r1", "r2", "r3", "r4", "r5", "r6"];
 describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   let lab: Lab;
   let console: Console;
-  let mend: (() => Promise<unknown>)[] = [];
+  const mend: (() => Promise<unknown>)[] = [];
   const ids = new Map<string, string>();
 
-  beforeAll(async () => {
-    lab = await startLab("redis-cluster");
-    console = openConsole(lab.sshConfigPath);
-    await lab.run("r1", "for i in $(seq 500); do echo set key:$i $i; done | redis-cli -c >/dev/null");
-    // Slow calls are read every half minute. A key of another master's slots would be answered with MOVED, and not be a call.
-    await cli("r1", "config set slowlog-log-slower-than 0");
-    await cli("r1", "echo secret-of-a-customer");
-    await cli("r1", "config set slowlog-log-slower-than 10000");
-  });
-  afterEach(async () => {
-    for (const one of mend.reverse()) await one();
-    mend = [];
-    if (console.hasCluster()) await console.until(isWell, 90_000);
-  });
-  afterAll(async () => {
-    await console.close();
-    await lab.stop();
+  shareCluster({
+    start: async () => {
+      lab = await startLab("redis-cluster");
+      console = openConsole(lab.sshConfigPath);
+      await lab.run("r1", "for i in $(seq 500); do echo set key:$i $i; done | redis-cli -c >/dev/null");
+      // Slow calls are read every half minute. A key of another master's slots would be answered with MOVED, and not be a call.
+      await cli("r1", "config set slowlog-log-slower-than 0");
+      await cli("r1", "echo secret-of-a-customer");
+      await cli("r1", "config set slowlog-log-slower-than 10000");
+      return { lab, console };
+    },
+    heal: async () => {
+      await mendAll(mend);
+      if (console.hasCluster()) await console.until(isWell, 90_000);
+    },
   });
 
   const isWell = (seen: Assessment): boolean => verdict(seen).length === 0;
@@ -178,7 +178,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     const { master, replica } = await pair();
     await keepFailoverOff();
     expect(await console.plan("redis-cluster/forced-failover", replica)).toMatchObject({ state: "refused" });
-    const restartsAt = await lab.faults.crash(master, redis, 30);
+    const restartsAt = await lab.faults.crash(master, redis, 50);
     mend.push(() => lab.faults.revive(master, redis));
     await console.until(has("ShardWithoutMaster"));
     const run = await console.recover("redis-cluster/forced-failover", replica);
@@ -271,8 +271,10 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   it("live: redis-cluster / G: the logs of all servers explain which master failed and how its replica took over", async () => {
     const { master, replica } = await pair();
     const before = await console.read();
+    const expectTold = await watchTakeover(lab, console, mend);
     await killed(master);
     await console.until((now) => roleOf(now, replica) === "redis-cluster/role.master", 60_000);
+    await expectTold(master);
     const { lines, sources } = await console.ask("logs:read", { clusterId: before.clusterId, mostLines: 3_000 });
     expect(new Set(sources.map(({ reason }) => reason))).toEqual(new Set([null]));
     // Those of this failover, and not of one before: by the lines of the one that took over, and of the others that voted.

@@ -1,11 +1,13 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/assessment";
 import { redisSentinel } from "../../main/engine/redis-sentinel";
 import { isWanted, openRecorder } from "../engine/recorder";
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
-import { openConsole, outcome, verdict, type Console } from "./console";
+import { shareCluster } from "./between-scenarios";
+import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
 import { writeMany, writeTo } from "./redis-writer";
+import { watchTakeover } from "./why-takeover";
 
 const why = whyNoLab();
 const redis = "redis-server";
@@ -15,24 +17,22 @@ const hosts = ["s1", "s2", "s3"];
 describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   let lab: Lab;
   let console: Console;
-  let mend: (() => Promise<unknown>)[] = [];
+  const mend: (() => Promise<unknown>)[] = [];
   /** Members by host: the data server and the sentinel of each. */
   const data = new Map<string, string>();
   const sentinels = new Map<string, string>();
 
-  beforeAll(async () => {
-    lab = await startLab("redis-sentinel");
-    console = openConsole(lab.sshConfigPath);
-    await Promise.all(hosts.map(quicken));
-  });
-  afterEach(async () => {
-    for (const one of mend.reverse()) await one();
-    mend = [];
-    if (console.hasCluster()) await console.until(isWell, 120_000);
-  });
-  afterAll(async () => {
-    await console.close();
-    await lab.stop();
+  shareCluster({
+    start: async () => {
+      lab = await startLab("redis-sentinel");
+      console = openConsole(lab.sshConfigPath);
+      await Promise.all(hosts.map(quicken));
+      return { lab, console };
+    },
+    heal: async () => {
+      await mendAll(mend);
+      if (console.hasCluster()) await console.until(isWell, 120_000);
+    },
   });
 
   const isWell = (seen: Assessment): boolean => verdict(seen).length === 0;
@@ -216,6 +216,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
 
   it("live: redis-sentinel / G: the logs of all sentinels explain who called the master down, and who was promoted", async () => {
     const { master, seen: before } = await well();
+    const expectTold = await watchTakeover(lab, console, mend);
     await killed(master, redis);
     /** What each sentinel's own log explains of this failover, and not of one before. */
     const told = async (): Promise<readonly ReadonlySet<string | undefined>[]> => {
@@ -229,6 +230,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     const allTell = (code: string, of: Awaited<ReturnType<typeof told>>): boolean =>
       of.every((codes) => codes.has(`redis-sentinel/log.${code}`));
     await waitFor(async () => allTell("switched", await told()), 90_000);
+    await expectTold(at(data, master));
     const codes = await told();
     expect(allTell("subjectively-down", codes)).toBe(true);
     const once = new Set(codes.flatMap((of) => [...of]));

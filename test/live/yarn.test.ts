@@ -1,8 +1,9 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/assessment";
 import { yarn } from "../../main/engine/yarn";
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
-import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
+import { shareCluster } from "./between-scenarios";
+import { mendAll, openConsole, outcome, targetsOf, verdict, type Console } from "./console";
 import { recordCaseOf } from "./record-case";
 import { endAll, submit } from "./yarn-application";
 
@@ -15,18 +16,16 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
   /** The host whose NodeManager one scenario empties and the next one takes back. */
   let emptied = "";
 
-  beforeAll(async () => {
-    lab = await startLab("yarn");
-    console = openConsole(lab.sshConfigPath);
-    // The first time Hadoop is fetched and laid out.
-  }, 900_000);
-  afterEach(async () => {
-    await mendAll(mend);
-    if (console.hasCluster()) await console.until(isWell, 120_000);
-  });
-  afterAll(async () => {
-    await console.close();
-    await lab.stop();
+  shareCluster({
+    start: async () => {
+      lab = await startLab("yarn");
+      console = openConsole(lab.sshConfigPath);
+      return { lab, console };
+    },
+    heal: async () => {
+      await mendAll(mend);
+      if (console.hasCluster()) await console.until(isWell, 120_000);
+    },
   });
 
   const isWell = (seen: Assessment): boolean => verdict(seen).length === 0;
@@ -178,15 +177,44 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("after-emptying", "One of three NodeManagers was emptied.");
   });
 
-  it("live: yarn / return-nodemanager: one that was emptied is started and takes containers again", async () => {
+  it("live: yarn / return-nodemanager: one that was emptied is started and takes containers again, by the command line as with Kerberos", async () => {
+    const member = `${await wellActive()}:resourcemanager`;
+    await console.change(member, { kerberos: true });
+    mend.push(() => console.change(member, { kerberos: false }));
     expect(outcome(await console.recover("yarn/return-nodemanager", `${emptied}:nodemanager`))).toBe("done");
     expect(await tool("node -list")).toMatch(new RegExp(`${emptied}:8041\\s+RUNNING`));
+  });
+
+  it("live: yarn / refresh-nodes: lists that were changed by hand take effect, and are refused while they differ", async () => {
+    const member = `${await wellActive()}:resourcemanager`;
+    const exclude = (host: string) => lab.run(host, "echo y3 >/etc/hadoop/conf/yarn.exclude");
+    await exclude("y1");
+    expect(await console.plan("yarn/refresh-nodes", member)).toMatchObject({
+      objections: [{ code: "yarn/list-differs" }],
+    });
+    await exclude("y2");
+    expect(outcome(await console.recover("yarn/refresh-nodes", member))).toBe("done");
+    await console.until(
+      (now) => stateOf(now, "y3") === "DECOMMISSIONED" && inRole(now, "stopped").includes("y3:nodemanager"),
+    );
+    expect(outcome(await console.recover("yarn/return-nodemanager", "y3:nodemanager"))).toBe("done");
   });
 
   it("live: yarn / restart-daemon: a NodeManager is restarted while no container runs there, and no active ResourceManager is", async () => {
     const old = await wellActive();
     expect(await console.plan("yarn/restart-daemon", `${old}:resourcemanager`)).toMatchObject({ state: "refused" });
     expect(outcome(await console.recover("yarn/restart-daemon", "y3:nodemanager"))).toBe("done");
+  });
+
+  it("live: yarn / rolling-restart: every daemon is restarted, the active ResourceManager last", async () => {
+    const old = active(await console.until((now) => targetsOf(now, "yarn/rolling-restart").length > 0));
+    const run = await console.recover("yarn/rolling-restart", "all");
+    expect([outcome(run), run.steps.length, run.steps.at(-1)?.step.turnOf]).toEqual([
+      "done",
+      10,
+      `${old}:resourcemanager`,
+    ]);
+    expect(await wellActive()).toBe(otherThan(old));
   });
 
   it("live: yarn / leader-killed: the other ResourceManager takes over with the application that runs, the dead one is named, and its button starts it as the standby", async () => {
@@ -204,6 +232,64 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
 
   it("live: yarn / G: the logs explain who became active", async () => {
     expect(await console.explained()).toContain("yarn/log.became-active");
+  });
+
+  it("live: yarn / leader-hung: the other ResourceManager takes over from one that answers nobody, which is hung, not down, and can be ended and started", async () => {
+    await idle();
+    const old = await wellActive();
+    await lab.faults.hang(old, "hadoop-yarn-resourcemanager");
+    mend.push(() => lab.faults.resume(old, "hadoop-yarn-resourcemanager"));
+    const seen = await console.until((now) => active(now) === otherThan(old) && has("degraded yarn/DaemonHung")(now));
+    expect(inRole(seen, "hung")).toEqual([`${old}:resourcemanager`]);
+    expect(outcome(await console.recover("yarn/restart-daemon", `${old}:resourcemanager`))).toBe("done");
+  });
+
+  it("live: yarn / split-view: a ResourceManager that wakes without ZooKeeper says that it is active beside the one in its place, and both are named", async () => {
+    const old = await wellActive();
+    await lab.faults.hang(old, "hadoop-yarn-resourcemanager");
+    mend.push(() => lab.faults.resume(old, "hadoop-yarn-resourcemanager"));
+    await lab.faults.cutPort(old, 2181);
+    mend.push(() => lab.faults.healPorts(old));
+    await console.until((now) => active(now) === otherThan(old));
+    await lab.faults.resume(old, "hadoop-yarn-resourcemanager");
+    const seen = await console.until(has("critical yarn/TwoActiveResourceManagers"));
+    expect(inRole(seen, "active")).toEqual(["y1:resourcemanager", "y2:resourcemanager"]);
+    expect(seen.recoveries.find(({ action }) => action === "yarn/failover")?.objections).toMatchObject([
+      { code: "yarn/no-one-active" },
+    ]);
+    await recordCase(
+      "split-view",
+      "The active ResourceManager stood still until the other took over, and woke without ZooKeeper.",
+    );
+  });
+
+  it("live: yarn / minority-partition: a NodeManager that is cut off from the others is lost to them and not called stopped, and YARN goes on", async () => {
+    await lab.faults.partition(["y3"], ["y1", "y2"]);
+    mend.push(() => lab.faults.healPartitions());
+    const seen = await console.until(only("degraded yarn/NodeManagerLost"));
+    expect(stateOf(seen, "y3")).toBe("LOST");
+    expect(inRole(seen, "running")).toContain("y3:nodemanager");
+    await recordCase("minority-partition", "The host without a ResourceManager was cut off from the two others.");
+  });
+
+  it("live: yarn / majority-partition: a desktop that reaches neither ResourceManager says that it cannot see, and offers nothing against them", async () => {
+    await lab.faults.partition(["desktop", "y3"], ["y1", "y2"]);
+    mend.push(() => lab.faults.healPartitions());
+    const seen = await console.until(has("unknown yarn/NoActiveResourceManager"));
+    expect(verdict(seen).filter((said) => !said.startsWith("unknown"))).toEqual([]);
+    const targets = seen.recoveries.flatMap((offer) => (offer.objections.length === 0 ? offer.targets : []));
+    expect(targets.filter(({ target, objections }) => objections.length === 0 && !target.startsWith("y3:"))).toEqual(
+      [],
+    );
+  });
+
+  it("live: yarn / restart-storm: a NodeManager that ends again and again is named", async () => {
+    await lab.faults.crash("y3", "hadoop-yarn-nodemanager", 0);
+    mend.push(() => lab.faults.revive("y3", "hadoop-yarn-nodemanager"));
+    const kills = setInterval(() => void lab.attempt("y3", "systemctl kill -s KILL hadoop-yarn-nodemanager"), 1_000);
+    mend.push(() => Promise.resolve(clearInterval(kills)));
+    const { findings } = await console.until(has("degraded yarn/KeepsRestarting"));
+    expect(findings.find(({ code }) => code === "yarn/KeepsRestarting")?.facts).toEqual({ member: "y3:nodemanager" });
   });
 
   it("live: yarn / disk-full: a NodeManager whose disk is full is unhealthy, with what it says, and takes containers again when there is room", async () => {

@@ -1,10 +1,13 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import type { Assessment } from "../../contract/assessment";
+import { askHowEnded, parseHowEnded } from "../../main/engine/shared/how-ended";
 import { zookeeper } from "../../main/engine/zookeeper";
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
 import { recordCaseOf } from "./record-case";
+import { watchTakeover } from "./why-takeover";
 
 const why = whyNoLab();
 const all = ["z1", "z2", "z3"];
@@ -14,17 +17,16 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
   let console: Console;
   const mend: (() => Promise<unknown>)[] = [];
 
-  beforeAll(async () => {
-    lab = await startLab("zookeeper");
-    console = openConsole(lab.sshConfigPath);
-  });
-  afterEach(async () => {
-    await mendAll(mend);
-    if (console.hasCluster()) await console.until(isWell, 60_000);
-  });
-  afterAll(async () => {
-    await console.close();
-    await lab.stop();
+  shareCluster({
+    start: async () => {
+      lab = await startLab("zookeeper");
+      console = openConsole(lab.sshConfigPath);
+      return { lab, console };
+    },
+    heal: async () => {
+      await mendAll(mend);
+      if (console.hasCluster()) await console.until(isWell, 60_000);
+    },
   });
 
   const isWell = (seen: Assessment): boolean => verdict(seen).length === 0;
@@ -102,16 +104,56 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
 
   it("live: zookeeper / leader-killed: the others elect one, and the dead one is named; its button starts it", async () => {
     const old = await wellLeader();
+    const expectTold = await watchTakeover(lab, console, mend);
     await lab.faults.kill(old, "zookeeper");
     mend.push(() => lab.faults.revive(old, "zookeeper"));
     const seen = await console.until((now) => leader(now) !== "" && has("zookeeper/ServerStopped")(now));
     expect(verdict(seen)).toEqual(["degraded zookeeper/FollowersNotSynced", "degraded zookeeper/ServerStopped"]);
     expect(seen.tolerances[0]).toMatchObject({ has: 2, tolerates: 0 });
+    await expectTold(old);
     await recordCase("leader-killed", "The leader was killed and kept dead.");
     const [follower = ""] = others(old).filter((one) => one !== leader(seen));
     expect(await console.plan("zookeeper/restart-server", follower)).toMatchObject({ state: "refused" });
     expect(await console.plan("zookeeper/resync-server", follower)).toMatchObject({ state: "refused" });
     expect(outcome(await console.recover("zookeeper/restart-server", old))).toBe("done");
+  });
+
+  it("live: zookeeper / by-itself: a leader that crashed is started by itself where that was allowed, and one that was stopped is known from it", async () => {
+    const [stopped = ""] = others(await wellLeader());
+    const ended = async (host: string): Promise<string> => {
+      const { argv } = askHowEnded("systemd:zookeeper.service")!;
+      return parseHowEnded(await lab.run(host, argv.join(" ")));
+    };
+    mend.push(() => lab.run(stopped, "systemctl start zookeeper"));
+    await lab.run(stopped, "systemctl stop zookeeper");
+    expect(await ended(stopped)).toBe("asked");
+    await mendAll(mend);
+
+    const old = await wellLeader();
+    expect(await ended(old)).toBe("starting");
+    const desk = openConsole(lab.sshConfigPath, undefined, true);
+    mend.push(() => desk.close());
+    const { clusterId } = await desk.keep(console.cluster(), "zookeeper");
+    await desk.ask("automatic:allow", { clusterId, kind: "start", mode: "on" });
+    await lab.faults.kill(old, "zookeeper");
+    mend.push(() => lab.faults.revive(old, "zookeeper"));
+    expect(await ended(old)).toBe("crashed");
+    const run = await vi.waitFor(
+      async () => {
+        const [newest] = await desk.ask("recovery:runs", { clusterId });
+        expect(newest?.endedAt ?? null).not.toBeNull();
+        return newest!;
+      },
+      { timeout: 180_000, interval: 500 },
+    );
+    expect([outcome(run), run.isAutomatic, run.action, run.target]).toEqual([
+      "done",
+      true,
+      "zookeeper/restart-server",
+      old,
+    ]);
+    const { records } = await desk.ask("automatic:read", { clusterId });
+    expect(records.map(({ what }) => what)).toEqual(expect.arrayContaining(["announced", "began"]));
   });
 
   it("live: zookeeper / leader-hung: a process that answers nobody is hung, not down, and can be ended and started", async () => {
@@ -162,11 +204,24 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(leader(await console.read())).not.toBe(old);
   });
 
-  it("live: zookeeper / rolling-restart: every server is restarted, the leader last, all in sync between", async () => {
+  it("live: zookeeper / rolling-restart: every server is restarted, the leader last, all in sync between, and each is upgraded on the way", async () => {
     const old = await wellLeader();
-    const run = await console.recover("zookeeper/rolling-restart", "all");
+    const upgrade = "pgrep -u zookeeper java && exit 9; echo new >>/root/upgraded";
+    const run = await console.recover("zookeeper/rolling-restart", "all", upgrade);
     expect(outcome(run)).toBe("done");
-    expect(run.steps.map(({ step }) => step.node).slice(-2)).toEqual([old, old]);
+    expect(run.steps.map(({ step }) => step.node).slice(-3)).toEqual([old, old, old]);
+    for (const host of all) expect(await lab.run(host, "cat /root/upgraded")).toBe("new\n");
+  });
+
+  it("live: zookeeper / upgrade-fails: where a person's own command fails, its server is started again and the others are left alone", async () => {
+    await wellLeader();
+    const run = await console.recover("zookeeper/rolling-restart", "all", "echo no such package; exit 3");
+    expect(run.state).toBe("failed");
+    expect(run.steps.filter(({ state }) => state === "broken").map(({ output }) => output)).toEqual([
+      "no such package\n",
+    ]);
+    expect(new Set(run.steps.filter(({ state }) => state !== "skipped").map(({ step }) => step.node)).size).toBe(1);
+    await console.until(isWell, 60_000);
   });
 
   it("live: zookeeper / resync-server: a follower takes the leader's data anew and its own are kept aside", async () => {

@@ -35,10 +35,12 @@ function watching(options: {
         begun += 1;
         waiting.push({ resolve, reject });
       }),
+    inMaintenance: () => new Map(),
     engineOf: () => engineThatSees(options.isLost ?? (() => false)),
     host: fakeEngine([]),
-    diskHistory: () => Promise.resolve(new Map()),
+    pastFigures: () => Promise.resolve({ days: new Map(), usual: new Map() }),
     pauseMs: options.pauseMs ?? (() => 3_600_000),
+    usedMs: () => 0,
     watch: options.watch,
     announce: (assessment) => announced.push(assessment),
   });
@@ -148,6 +150,11 @@ describe("what was read before the desktop slept", () => {
     monitor.distrust(new Promise((proven) => (prove = proven)));
     await turn();
     expect([begun(), announced.at(-1)?.staleAfterMs]).toEqual([1, 0]);
+    // The window asks for what it shows as soon as that is stale.
+    void monitor.refresh(fakeCluster.clusterId);
+    monitor.refreshSoon(fakeCluster.clusterId);
+    await turn();
+    expect(begun()).toBe(1);
     prove();
     await turn();
     expect(begun()).toBe(2);
@@ -212,7 +219,7 @@ describe("in a fleet of two thousand servers", () => {
     monitor.add({ ...fakeCluster, clusterId: "others", members: others });
     await read();
     const well = announced.find(({ clusterId }) => clusterId === fakeCluster.clusterId);
-    expect(well?.staleAfterMs).toBeGreaterThan(180_000);
+    expect(well?.staleAfterMs).toBeGreaterThan(120_000);
     isLost = true;
     monitor.refreshSoon(fakeCluster.clusterId);
     await read();

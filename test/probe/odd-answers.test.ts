@@ -41,11 +41,26 @@ const words = (port: number): Call => ({
   target: { kind: "tcp", host: "127.0.0.1", port },
   word: "srvr",
 });
+const znode = (port: number): Call => ({
+  kind: "znode",
+  service: "ZooKeeper",
+  target: { kind: "tcp", host: "127.0.0.1", port },
+  path: "/lock",
+});
 const cql = (port: number): Call => ({
   kind: "cql",
   login: { target: { kind: "tcp", host: "127.0.0.1", port }, user: "" },
   statement: "SELECT JSON key FROM system.local",
 });
+const jmx = (port: number): Call => ({
+  kind: "jmx",
+  service: "JMX",
+  target: { kind: "tcp", host: "127.0.0.1", port },
+  beans: {},
+});
+const welcome = "N\0\0\0\0\0\0";
+/** What a remote call of Java returns, from its bytes in hex. */
+const returned = (value: string): Buffer => Buffer.from(`51aced0005770f01${"00".repeat(14)}${value}`, "hex");
 /** A frame that answers the question of that number; `length` is what it says of itself. */
 const frame = (id: number, opcode: number, body: Buffer, length = body.length): Buffer => {
   const head = Buffer.from([0x84, 0, 0, id, opcode, 0, 0, 0, 0]);
@@ -94,6 +109,16 @@ const odd: readonly (readonly [string, (port: number) => Call, string | Buffer, 
     frame(2, 8, Buffer.from([0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 1, 127, 255])),
     "garbled",
   ],
+  ["JMX that is none", jmx, "SSH-2.0-OpenSSH_9.2\r\n", "", "garbled"],
+  ["JMX with objects 60,000 deep", jmx, welcome, returned("73".repeat(60_000)), "garbled"],
+  ["JMX with a reference to nothing", jmx, welcome, returned("71007e0009"), "garbled"],
+  [
+    "JMX with an array that wants all memory",
+    jmx,
+    welcome,
+    returned(`757200025b4a${"00".repeat(11)}78707fffffff`),
+    "silent",
+  ],
   ["HTTP that is none", http, "SSH-2.0-OpenSSH_9.2\r\n\r\n", "", "unknown: garbled"],
   ["HTTP with a length that is none", http, "HTTP/1.1 200 OK\r\ncontent-length: -5\r\n\r\n", "", "unknown: garbled"],
   [
@@ -103,6 +128,7 @@ const odd: readonly (readonly [string, (port: number) => Call, string | Buffer, 
     "",
     "unknown: too-large",
   ],
+  ["a znode with too long an answer", znode, flood, "", "too-large"],
   ["a word with too long an answer", words, flood, "", "too-large"],
 ];
 

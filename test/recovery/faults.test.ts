@@ -71,6 +71,18 @@ describe("evidence that comes late", () => {
     expect([here.last().state, here.service.switches]).toEqual(["undone", { a: false, b: false, c: false }]);
   });
 
+  it("settles it when a host is back, sends nothing for that, and names no person who asked", async () => {
+    const here = world(two);
+    here.service.faults.set("turn on b", "lost-without-effect");
+    const { clusterId, acts } = await here.run();
+    const sent = [...here.service.sends];
+    await here.runner.hostIsBack(clusterId);
+    expect(here.last().state).toBe("in-doubt");
+    here.service.switches.b = true;
+    await here.runner.hostIsBack(clusterId);
+    expect([here.last().state, here.last().acts, here.service.sends]).toEqual(["done", acts, sent]);
+  });
+
   it("settles the whole when the goal is there", async () => {
     const here = world(two);
     here.service.faults.set("turn on b", "lost-without-effect");

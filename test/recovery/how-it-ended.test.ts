@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { performDurably } from "../../main/recovery/perform-durably";
-import type { NodeAccess } from "../../main/ssh/access";
+import type { DurableState, NodeAccess } from "../../main/ssh/access";
 import { fakeClock } from "../fake/fake-clock";
 
 it("a tool written in Java is quoted with what it says, not with where in its code that was", async () => {
@@ -29,4 +29,34 @@ java.lang.UnsupportedOperationException: Node /198.18.1.133:7000 is alive and ow
       facts: { said: expect.stringMatching(/^java\.lang\.UnsupportedOperationException: Node .* is alive/) as string },
     },
   });
+});
+
+const exited = (code: number): DurableState & { kind: "done" } => ({
+  kind: "done",
+  ending: { kind: "exited", code },
+  by: "itself",
+  output: "",
+  droppedBytes: 0,
+});
+const dead = (isRebooted: boolean): DurableState => ({ kind: "dead", isRebooted, output: "" });
+
+it.each<[string, DurableState[], object]>([
+  [
+    "is over when its host tells of another boot",
+    [exited(0), { kind: "unseen" }, { ...exited(0), isRebooted: true }],
+    { problem: null },
+  ],
+  ["is waited for where it ended its own keeper", [dead(false), dead(true)], { problem: null }],
+  ["fails at once where the command does", [exited(1)], { problem: { code: "probe/exit-code" } }],
+  [
+    "is in doubt where its host never went down",
+    [exited(0), exited(0)],
+    { kind: "unknown", reason: { code: "recovery/not-rebooted" } },
+  ],
+])("a reboot %s", async (_, states, wanted) => {
+  const next = (): Promise<DurableState> => Promise.resolve(states.shift() ?? { kind: "unseen" });
+  const fakeAccess = { node: "e1", runDurably: next, reattach: next } as Partial<NodeAccess> as NodeAccess;
+  const clock = { ...fakeClock(), monotonicMs: () => (states.length > 0 ? 0 : Infinity) };
+  const parts = { access: fakeAccess, clock, retryNow: () => undefined, reboots: true } as const;
+  expect([await performDurably(parts, "r.0", { argv: ["reboot"] }, 1), states]).toMatchObject([wanted, []]);
 });

@@ -202,6 +202,7 @@ export function desktopIn(
     leases: race.isLeased ? leases : fakeLeases,
     isReadOnly: () => false,
     engineOf: () => race.engine,
+    serversOn: () => [],
     clusterOf: () => race.cluster,
     reachedAs: () => Promise.resolve({ way: "w", isOpen: true }),
     announce,

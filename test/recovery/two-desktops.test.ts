@@ -140,7 +140,7 @@ function wordsOf(reason: Sentence | null): string {
   return reason === null ? "" : `${reason.code} ${String(reason.facts["operator"])}`;
 }
 
-describe("two desktops fail over at once, to two standbys", () => {
+describe("two desktops fail over at once, to two standbys", { timeout: 900_000 }, () => {
   it(`${rounds} rounds, each asleep at any step: never two primaries, never a stale effect, and who is refused is told by whom`, async () => {
     const count = { one: 0, none: 0, two: 0, stale: 0, pauses: 0, told: 0 };
     for (let seed = 1; seed <= rounds; seed += 1) {

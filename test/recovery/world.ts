@@ -113,6 +113,7 @@ export function world(steps: readonly FakeStep[], switches: Switches = {}, rests
       },
       isReadOnly: () => options.isReadOnly,
       engineOf: () => engine,
+      serversOn: () => [],
       clusterOf: () => options.cluster,
       reachedAs: ({ nodes }) => Promise.resolve({ way: nodes[0]?.login.user ?? options.reachedAs, isOpen: true }),
       announce: (run) => told.push(run),

@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterSummary } from "../../contract/assessment";
 import type { Level } from "../../contract/health";
+import { levelNow } from "../../contract/level";
+import { lastKnownOf, withLastKnown } from "../../renderer/state/last-known";
 import { sharedWith, withUnchanged } from "../../renderer/state/unchanged";
 import { byEnvironment, matches, partsOf } from "../../renderer/views/fleet/fleet-model";
 import { troublesSince } from "../../renderer/views/fleet/troubles-model";
@@ -9,6 +11,7 @@ const cluster = (name: string, level: Level, more: Partial<ClusterSummary> = {})
   clusterId: name,
   name,
   engine: "postgresql",
+  mute: null,
   environment: null,
   memberCount: 3,
   reachableNodeCount: 3,
@@ -17,6 +20,7 @@ const cluster = (name: string, level: Level, more: Partial<ClusterSummary> = {})
   unknowns: 0,
   worstFinding: null,
   consequences: [],
+  otherFindings: [],
   act: null,
   tolerates: 1,
   takenAt: 1_000,
@@ -27,6 +31,30 @@ const cluster = (name: string, level: Level, more: Partial<ClusterSummary> = {})
 const names = (rows: readonly ClusterSummary[]): readonly string[] => rows.map(({ name }) => name);
 
 describe("the fleet", () => {
+  it("begins with what was known last, of which nothing is well or offered until it is read", () => {
+    const act = { action: "postgresql/failover", target: "b" };
+    const kept = lastKnownOf([
+      cluster("well", "ok"),
+      cluster("down", "critical", { act }),
+      cluster("read", "critical"),
+    ]);
+    const unread = ["well", "down", "new"].map((name) => cluster(name, "unknown", { takenAt: null, staleAfterMs: 0 }));
+    const rows = withLastKnown([...unread, cluster("read", "ok")], kept);
+    const parts = partsOf(
+      rows,
+      rows.map((one) => levelNow(one, 1_001)),
+    );
+    expect([parts.critical, parts.needLook, parts.unread, parts.well].map(names)).toEqual([
+      ["down"],
+      [],
+      ["new", "well"],
+      ["read"],
+    ]);
+    expect(parts.critical[0]).toMatchObject({ takenAt: 1_000, act: null });
+    for (const damaged of [null, "[{", '[{"clusterId":"well"}]'])
+      expect(withLastKnown(unread, damaged)).toEqual(unread);
+  });
+
   const fleet = [cluster("b", "ok"), cluster("a", "watch"), cluster("d", "critical"), cluster("c", "unknown")];
 
   it("has what is critical apart, then what needs a look, the worst first, then what is well", () => {

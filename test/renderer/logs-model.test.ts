@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { LogLine, Logs } from "../../contract/logs";
-import { newSince, notReadBackTo, withoutTime } from "../../renderer/views/logs-model";
+import { linesFor, newSince, notReadBackTo, withoutTime } from "../../renderer/views/logs-model";
 
 const line = (member: string, at: number | null, text = ""): LogLine => ({
   member,
@@ -36,4 +36,16 @@ it("who holds a line is told how many came since, or that they were too many to 
   expect(newSince(undefined, [young, old])).toBe(0);
   expect(newSince(old, [young, old])).toBe(1);
   expect(newSince(old, [young])).toBeNull();
+});
+
+it("shows the frames of a Java stack trace only to who chose a member, or searches", () => {
+  const lines = [
+    "Caused by: java.net.ConnectException: Connection refused",
+    "\tat org.apache.hadoop.ipc.Client.call(Client.java:1473)",
+    "\t... 10 more",
+  ].map((text) => line("zkfc", 1, text));
+  const all = { member: null, text: "", onlyExplained: false };
+  expect(linesFor(lines, all)).toEqual([lines[0]]);
+  expect(linesFor(lines, { ...all, member: "zkfc" })).toHaveLength(3);
+  expect(linesFor(lines, { ...all, text: "Client" })).toEqual([lines[1]]);
 });

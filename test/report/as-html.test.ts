@@ -10,6 +10,7 @@ import { reportAsCsv } from "../../main/report/as-csv";
 import { reportAsHtml } from "../../main/report/as-html";
 import { reportAsJson } from "../../main/report/as-json";
 import { reportAsMarkdown } from "../../main/report/as-markdown";
+import { fleetAsHtml, fleetAsJson, fleetAsMarkdown } from "../../main/report/fleet";
 import { buildReport, type ReportParts } from "../../main/report/build-report";
 import { assessCase } from "../engine/judged";
 
@@ -20,6 +21,7 @@ function reportOf(name: string, given: Partial<ReportParts> = {}): Report {
     assessment: { ...assessment, staleAfterMs: 1_000 },
     past: { fromMs: 0, untilMs: 0, watched: [], episodes: [], missingBeforeMs: null, problem: null },
     changes: null,
+    mutes: [],
     runs: [],
     journalHead: "",
     journalProblem: null,
@@ -180,7 +182,11 @@ function afterOutage(): Report {
         { fromMs: until, untilMs: end - 7 * minuteMs, end: "lasts", told: { kind: "level", level: "ok" } },
       ],
     },
-    runs: [{ ...runOf(null), approvedAt: 12 * minuteMs, reason: "INC-4417" }],
+    runs: [
+      { ...runOf(null), approvedAt: 12 * minuteMs, reason: "INC-4417" },
+      { ...runOf(null), approvedAt: 40 * minuteMs, reason: "CHG-7" },
+      { ...runOf(null), approvedAt: -minuteMs, reason: "CHG-6" },
+    ],
   });
 }
 
@@ -193,6 +199,13 @@ it("says first what happened in its time, however well the cluster is now", () =
   expect(html).toContain("Not watched from 1970-01-01 01:03:00 UTC to 1970-01-01 01:10:00 UTC.");
   expect(html).toContain("INC-4417");
   expect(html.indexOf("INC-4417")).toBeLessThan(html.indexOf("n2 became master at"));
+});
+
+it("tells on the first page each run of its time once, also one outside of every incident", () => {
+  const report = afterOutage();
+  const [first = ""] = reportAsHtml(report, catalogues.en).split("</header>");
+  for (const text of [first, reportAsMarkdown(report, catalogues.en), reportAsCsv([report], catalogues.en)])
+    expect(text.match(/(?:INC|CHG)-\d+/g)).toEqual(["INC-4417", "CHG-7"]);
 });
 
 it("breaks a wide table, so that no column runs off the page", () => {
@@ -213,9 +226,34 @@ it("says the same in Markdown and as a table, where no host's word is markup or 
   const markdown = reportAsMarkdown(report, catalogues.en);
   expect(markdown).toContain("**1 incident: critical for 4 min in all.** Now: Healthy.");
   expect(markdown).not.toContain("<b>");
-  const [mark, ...lines] = reportAsCsv(report, catalogues.en).split("\r\n");
-  expect(mark).toBe('\uFEFF"Level","Since","How long","What","Details"');
-  expect(lines[0]).toMatch(/^"Critical","1970-01-01 00:10:00 UTC","for 4 min",/);
+  const [mark, ...lines] = reportAsCsv([report], catalogues.en).split("\r\n");
+  expect(mark).toBe('\uFEFF"Cluster","Level","Since","How long","What","Details"');
+  expect(lines[0]).toMatch(/^"healthy","Critical","1970-01-01 00:10:00 UTC","for 4 min",/);
+});
+
+it("says how long it took to recover, what may come next, what is to be decided, and when it was muted", () => {
+  const down = reportOf("slots-unowned", {
+    mutes: [{ clusterId: "case", fromMs: 0, untilMs: 60_000, operator: "ops", reason: "INC-4402" }],
+  });
+  const html = reportAsHtml(down, catalogues.en);
+  const [first = ""] = html.split("</header>");
+  expect(first).toContain("Muted from 1970-01-01 00:00:00 UTC to 1970-01-01 00:01:00 UTC by ops. Reason: INC-4402");
+  expect(first).toMatch(/To be decided<\/h2><ul><li><b>.+?<\/b> .+?<\/li>/);
+  expect(first).toMatch(/At risk next<\/h2><ul><li>.+?<\/li>/);
+  expect(reportAsHtml(afterOutage(), catalogues.en)).toContain("Time to recovery: 4 min.");
+  expect(reportAsHtml(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en)).not.toContain(
+    catalogues.en["report/risk-none"],
+  );
+});
+
+it("tells of several clusters in one answer, the worst first, each with a first page of its own", () => {
+  const reports = [reportOf("healthy"), afterOutage()];
+  const html = fleetAsHtml(reports, catalogues.en);
+  expect(html).toContain("1 of 2 clusters had incidents: critical for 4 min in all. 1 was not watched");
+  expect(html.match(/<h1>/g)).toHaveLength(3);
+  expect(html.indexOf("1 incident: critical")).toBeLessThan(html.indexOf("this desktop did not watch"));
+  expect(fleetAsMarkdown(reports, catalogues.en)).toContain("# Report on all clusters");
+  expect((JSON.parse(fleetAsJson(reports)) as { reports: unknown[] }).reports).toHaveLength(2);
 });
 
 it("says what changed since the last report, and that nothing did", () => {

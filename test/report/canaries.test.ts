@@ -88,6 +88,7 @@ it("none stands in a report, in the journal or in what is printed", async () => 
     assessment: { ...assessment, nodes: assessment.nodes.map((one) => ({ ...one, problem })) },
     past: { fromMs: 0, untilMs: 0, watched: [], episodes: [], missingBeforeMs: null, problem: null },
     changes: null,
+    mutes: [],
     runs: [{ ...run, verdict: problem }],
     journalHead: "",
     journalProblem: null,

@@ -28,6 +28,7 @@ function reportOf(engine: string, name: string) {
     assessment: { ...assessment, name: cluster.name },
     past: { fromMs: 0, untilMs: 0, watched: [], episodes: [], missingBeforeMs: null, problem: null },
     changes: { sinceMs: 0, joined: [], left: ["gone-7"], others: [] },
+    mutes: [],
     runs: [],
     journalHead: "",
     journalProblem: null,
@@ -44,7 +45,7 @@ it.each(engines.map(({ id }) => id))(
   (engine) => {
     for (const name of casesOf(engine)) {
       const report = reportOf(engine, name);
-      const shared = withNamesReplaced(report);
+      const [shared] = withNamesReplaced([report]) as [typeof report];
       const hidden = ["orders-pg", "wanda", "example", "gone-7", ...report.cluster.nodes.map(({ node }) => node)];
       for (const text of [
         reportAsHtml(shared, catalogues.en).replaceAll(/<style>.*?<\/style>|<[^>]+>/gs, " "),

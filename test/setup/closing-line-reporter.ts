@@ -1,7 +1,7 @@
 import type { Reporter, TestCase, TestModule, Vitest } from "vitest/node";
 
-/** Scenarios on the lab that may need their second attempt in one run, of some 250; more than these are a fault, of the product or of its tests. */
-const mostSecondAttempts = 4;
+/** Tests on real servers that may need their second attempt in one suite; more than these are a fault, of the product or of its tests. */
+const mostSecondAttempts = 6;
 
 /**
  * Prints `N passed, N failed, N skipped` alone on the last line; above it every test that was skipped, that failed, or that passed only

@@ -15,6 +15,7 @@ export async function provideDisplay(): Promise<(() => void) | undefined> {
   return () => {
     server.removeAllListeners("exit");
     server.kill();
+    delete process.env.DISPLAY;
   };
 }
 

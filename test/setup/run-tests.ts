@@ -1,9 +1,9 @@
 // Runs every suite, prints what failed and `N passed, N failed, N skipped` over all of them last, and ends with 1 when anything failed.
 import { spawn } from "node:child_process";
-import { setPriority } from "node:os";
 import { createInterface } from "node:readline";
 import { forgetShown } from "./depth/recordings-file";
 import { heldAgainstPage } from "./depth/held-against-page";
+import { heavyLabs } from "./lab-order";
 import { whatIsSkipped } from "./what-is-skipped";
 
 interface Suite {
@@ -11,8 +11,6 @@ interface Suite {
   readonly command: readonly string[];
   /** Its closing lines count tests; without it the suite is one test, which its exit code tells. */
   readonly counts?: true;
-  /** Gives way to the lab, whose clusters elect anew when they wait too long for a processor. */
-  readonly givesWay?: true;
 }
 
 interface Counts {
@@ -21,20 +19,31 @@ interface Counts {
   skipped: number;
 }
 
-/** One after another: these compute on every processor, or measure how long a real server takes to answer. */
+const onTheLab = ["vitest", "run", "--project", "live on the lab"];
+const heavyFiles = heavyLabs.map((name) => `test/live/${name}.test.ts`);
+
+/** Alone: each computes on every processor. */
 const first: readonly Suite[] = [
   { name: "types", command: ["tsc", "-p", "."] },
   { name: "lint", command: ["oxlint"] },
   { name: "formatting", command: ["oxfmt", "--check", "."] },
   { name: "build", command: ["electron-vite", "build"] },
   { name: "unit", command: ["vitest", "run", "--project", "pure"], counts: true },
+];
+/** One after another: they share the locks of this machine, whose sshd they log in to. */
+const onThisMachine: readonly Suite[] = [
   { name: "servers", command: ["vitest", "run", "--project", "on real servers"], counts: true },
+  { name: "app", command: ["playwright", "test"], counts: true },
 ];
-/** Side by side: these wait more than they compute, and the lab's hosts share no lock with this machine. */
-const beside: readonly Suite[] = [
-  { name: "lab", command: ["vitest", "run", "--project", "live on the lab"], counts: true },
-  { name: "app", command: ["playwright", "test"], counts: true, givesWay: true },
-];
+/** Beside those: these clusters wait for their timers more than they compute. */
+const lightLab: Suite = {
+  name: "lab",
+  command: [...onTheLab, ...heavyFiles.map((file) => `--exclude=${file}`)],
+  counts: true,
+};
+/** Last and alone: beside them no deadline of another suite would hold. */
+const heavyLab: Suite = { name: "heavy lab", command: [...onTheLab, ...heavyFiles], counts: true };
+const suites = [...first, ...onThisMachine, lightLab, heavyLab];
 
 /** A reporter's line about a test that failed or needed a second attempt, and the indented lines of what it said. */
 const toldAgain = /^(?:failed|passed at the second attempt): .*(?:\n {2}.*)*/gm;
@@ -45,8 +54,9 @@ const total: Counts = { passed: 0, failed: 0, skipped: 0 };
 
 announce();
 forgetShown();
-for (const suite of first) await runSuite(suite, "");
-await Promise.all(beside.map((suite) => runSuite(suite, `${suite.name} | `)));
+await inTurn(first);
+await Promise.all([inTurn(onThisMachine), runSuite(lightLab, "lab | ")]);
+await runSuite(heavyLab);
 const broken = whatPageBreaks();
 told.push(...broken.map((line) => `failed: ${line}`));
 total[broken.length === 0 ? "passed" : "failed"] += 1;
@@ -57,9 +67,8 @@ process.exitCode = total.failed === 0 ? 0 : 1;
 function announce(): void {
   const skipped = whatIsSkipped();
   const hasLab = !skipped.some(({ what }) => what.includes("on the lab"));
-  const names = (suites: readonly Suite[]): string => suites.map(({ name }) => name).join(", ");
-  console.log(`This runs ${names(first)}; then ${names(beside)} side by side.`);
-  console.log(`On two processors it takes about ${hasLab ? 60 : 20} minutes.`);
+  console.log(`This runs ${suites.map(({ name }) => name).join(", ")}.`);
+  console.log(`On two processors it takes about ${hasLab ? 65 : 20} minutes.`);
   for (const { what, why } of skipped) console.log(`${isCi ? "will fail" : "will be skipped"}: ${what} (${why})`);
 }
 
@@ -72,10 +81,14 @@ function whatPageBreaks(): readonly string[] {
   }
 }
 
-async function runSuite({ name, command, counts, givesWay }: Suite, prefix: string): Promise<void> {
+async function inTurn(some: readonly Suite[]): Promise<void> {
+  for (const suite of some) await runSuite(suite);
+}
+
+async function runSuite({ name, command, counts }: Suite, prefix = ""): Promise<void> {
   console.log(`\n== ${name}`);
   const startedAt = Date.now();
-  const ended = await run(command, prefix, givesWay === true);
+  const ended = await run(command, prefix);
   console.log(`== ${name}: ${Math.round((Date.now() - startedAt) / 1000)} s`);
   if (counts) told.push(...(ended.output.match(toldAgain) ?? []));
   const counted = counts ? countsOf(ended.output) : null;
@@ -91,14 +104,12 @@ async function runSuite({ name, command, counts, givesWay }: Suite, prefix: stri
 function run(
   command: readonly string[],
   prefix: string,
-  givesWay: boolean,
 ): Promise<{ readonly code: number | null; readonly output: string }> {
   return new Promise((resolve, reject) => {
     const child = spawn("npx", command, {
       stdio: ["ignore", "pipe", "pipe"],
       env: { ...process.env, EVENKEEL_WHOLE_RUN: "true", VITE_CONFIG_NATIVE_IGNORE_WARNING: "true" },
     });
-    if (givesWay && child.pid !== undefined) setPriority(child.pid, 5);
     const lines: string[] = [];
     createInterface(child.stdout).on("line", (line) => {
       lines.push(line);

@@ -136,7 +136,10 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
   it("goes on without its link, and tells its ending to whoever reattaches", async () => {
     const { access } = ssh.access(ssh.login(sshd.port));
     const id = newId();
-    const running = access.node("node").runDurably(id, leave("cut", "sleep 2; exit 3"), limits);
+    const go = join(ssh.directory, "cut-may-end");
+    const running = access
+      .node("node")
+      .runDurably(id, leave("cut", `until [ -e ${go} ]; do sleep 0.05; done; exit 3`), limits);
     while (effects("cut") === 0) await pause(20);
     for (const pid of childrenOf(sshd.pid)) {
       const name = readFileSync(`/proc/${pid}/comm`, "utf8").trim();
@@ -145,6 +148,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     expect(await running).toEqual({ kind: "unseen" });
     access.retryNow(["node"]);
     expect(await access.node("node").reattach(id)).toMatchObject({ kind: "alive", hasKeeper: true });
+    writeFileSync(go, "");
     expect(await recallDurably(parts(access), id, 60_000)).toMatchObject({
       kind: "answered",
       problem: { facts: { code: 3 } },

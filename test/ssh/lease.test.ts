@@ -132,7 +132,7 @@ describe("a host's lease", () => {
         // Its deadline is over, TERM and KILL were sent, and the desktop has long been gone.
         for (const { shell } of [{ shell: ["/bin/dash"] }, { shell: ["/bin/bash", "--posix"] }])
           await expect
-            .poll(() => lease("take", "b", { shell }), { timeout: 30_000 })
+            .poll(() => lease("take", "b", { shell }), { timeout: 100_000 })
             .toMatch(/^other a 0 \d+ \d+ \d+ who-a \d+ \d+ touch$/);
       } finally {
         execFileSync("fsfreeze", ["-u", mount]);

@@ -164,6 +164,21 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a node behi
     expect((await node.read("echo again", limits)).stdout).toBe("again\n");
   });
 
+  it("connects anew where all sessions are held by shells that hang, though every round makes calls", async () => {
+    const { node } = reach(resolved(noisy.port, key));
+    const pipe = join(directory, "pipe");
+    execFileSync("mkfifo", [pipe]);
+    await node.ready();
+    expect(await kindOf(node.read(`read -r line <"${pipe}"`, { ...limits, deadlineMs: 500 }))).toBe("deadline");
+    const round = async (): Promise<string> => {
+      const stream = await node.dial({ kind: "tcp", host: "127.0.0.1", port: sshd.port }, limits);
+      const answer = await node.read("echo here", limits).catch((error: unknown) => ({ stdout: String(error) }));
+      stream.destroy();
+      return answer.stdout;
+    };
+    await expect.poll(round, { timeout: 20_000 }).toBe("here\n");
+  });
+
   it("bounds a flood and counts what it dropped", async () => {
     const { node } = reach(resolved(sshd.port, key));
     const output = await node.run(

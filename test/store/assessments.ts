@@ -48,6 +48,7 @@ export function assessmentAt(takenAt: number, lagBytes: number | null, clusterId
       },
     ],
     findings: [],
+    setAside: [],
     balances: [],
     consistency: { witnesses: [], tables: [], maps: [] },
     tolerances: [],

@@ -66,6 +66,30 @@ describe("the history of figures", () => {
     await history.close();
   });
 
+  it("gives the hours around this time of day, weeks after their minutes are gone, without readings that stand out", async () => {
+    const history = openAt();
+    const midnight = start - (start % 86_400_000);
+    // Nine days, read every twenty seconds for three hours from noon on: each day one higher, each hour ten higher, now and then a thousand.
+    for (let day = 0; day < 9; day += 1) {
+      for (let second = 0; second < 3 * 3_600; second += 20) {
+        const value = day + 10 * Math.floor(second / 3_600) + (second % 600 === 0 ? 1_000 : 0);
+        history.note(assessmentAt(midnight + day * 86_400_000 + 12 * hourMs + second * 1_000, value));
+      }
+      now = midnight + day * 86_400_000 + 16 * hourMs;
+      await history.hours("one", [lag]);
+    }
+    now = midnight + 9 * 86_400_000 + 13.5 * hourMs;
+    const hours = (await history.hours("one", [lag, "node/unheard/of"])).get(lag) ?? [];
+    expect(hours).toHaveLength(27);
+    expect(hours.at(-1)).toEqual({ atMs: midnight + 8 * 86_400_000 + 14 * hourMs, low: 28, high: 28 });
+    now += 2 * hourMs;
+    // Around half past three there are those that began at two.
+    expect((await history.hours("one", [lag])).get(lag)?.map(({ low }) => low)).toEqual([
+      20, 21, 22, 23, 24, 25, 26, 27, 28,
+    ]);
+    await history.close();
+  });
+
   it("keeps what is missing as a gap, never as zero, and a level for every cycle", async () => {
     const history = openAt();
     [5, null, null, 6].forEach((value, at) => history.note(assessmentAt(start + at * 10_000, value)));
@@ -155,6 +179,28 @@ describe("the history of figures", () => {
     expect(read.problem?.code).toBe("store/history-unwritable");
     expect(read.series[0]?.points).toHaveLength(50);
     expect(statSync(path).size).toBeLessThanOrEqual(60 * 4096);
+    await history.close();
+  });
+
+  it("gives old figures away before it is full, and goes on with those of now and with all of the level", async () => {
+    const history = openAt(180 * 4096);
+    const steps = 300;
+    for (let step = 0; step < steps; step += 1) {
+      now = start + step * 600_000;
+      for (let host = 0; host < 60; host += 1) {
+        const one = assessmentAt(now, step);
+        history.note({ ...one, nodes: one.nodes.map((node) => ({ ...node, node: `db-${host}` })) });
+      }
+      await history.flush();
+    }
+    const { series, problem } = await history.read("one", [seriesId({ kind: "level" }), lag], start, 5_000);
+    expect(problem).toBeNull();
+    expect(series[0]?.points).toHaveLength(steps);
+    expect(series[1]?.points.at(-1)?.high).toBe(steps - 1);
+    expect(series[1]?.points.length).toBeLessThan(steps);
+    expect(series[1]?.points.length).toBeGreaterThan(24);
+    const ofHours = await history.read("one", [lag], now - 24 * 600_000, 5_000);
+    expect(ofHours.series[0]?.points.length).toBeGreaterThanOrEqual(24);
     await history.close();
   });
 

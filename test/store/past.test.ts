@@ -37,7 +37,77 @@ function told({ episodes }: Past): readonly string[] {
 
 const noPrimary = "postgresql/NoPrimary";
 
+describe("the evidence of a past finding", () => {
+  const answer = (raw: string) => (id: string) =>
+    ({
+      id,
+      node: "db-2",
+      ask: "show",
+      outcome: "value",
+      takenAt: 0,
+      tookMs: 1,
+      rawBytes: raw.length,
+      raw,
+      problem: null,
+    }) as const;
+
+  it("is the answer it began with, without secrets, over a restart, and of no other moment", async () => {
+    const first = openAt();
+    first.note(withFinding(start, "critical"), answer("password=hunter2 gone"));
+    first.note(withFinding(start + 5_000, "critical"), answer("later"));
+    first.note(withFinding(start + 10_000, null), answer("well"));
+    first.note(withFinding(start + 15_000, "critical"), answer(""));
+    first.note(withFinding(start + dayMs, null), answer("well"));
+    await first.close();
+    const past = openAt();
+    const raws = [-1, 7_000, 10_000, 16_000, dayMs].map(
+      async (ms) => (await past.evidence("one", "e", start + ms))?.raw,
+    );
+    expect(await Promise.all(raws)).toEqual([undefined, "password=[removed] gone", undefined, "", undefined]);
+    await past.forget("one");
+    expect(await past.evidence("one", "e", start)).toBeNull();
+    await past.close();
+  });
+
+  it("is cut, and gives way before any event does, that of an outage last", async () => {
+    const past = openAt(2 ** 20);
+    const long = answer("长".repeat(100_000));
+    past.note(withFinding(start, "critical"), long);
+    for (let at = 1; at < 400; at += 1) past.note(withFinding(start + at, at % 2 === 1 ? "watch" : null), long);
+    const lengths = [0, 1, 399].map(async (ms) => (await past.evidence("one", "e", start + ms))?.raw.length);
+    expect(await Promise.all(lengths)).toEqual([2_731, undefined, 2_731]);
+    const read = await past.read("one", 0, everMs);
+    expect([read.problem, told(read).length]).toEqual([null, 601]);
+    await past.close();
+  });
+});
+
 describe("the past", () => {
+  it("is kept at the pace of a large fleet, which is no whole number", async () => {
+    const past = openAt();
+    past.note({ ...assessmentAt(start, 1), staleAfterMs: 221_764.7 });
+    expect((await past.read("one", 0, everMs)).problem).toBeNull();
+    await past.close();
+  });
+
+  it("keeps an explained line of a log over a restart, once however often it is read or repeated", async () => {
+    const explanation = { code: "postgresql/log.panic", level: "critical" } as const;
+    const line = { member: "db-2", node: "db-2", at: start, text: "PANIC", explanation };
+    const first = openAt();
+    first.noteLines("one", [
+      { ...line, at: start + 900, text: "again" },
+      line,
+      { ...line, member: "db-3", explanation: null },
+    ]);
+    await first.close();
+    const again = openAt();
+    again.noteLines("one", [{ ...line, at: start + 2.5 }]);
+    const { episodes, watched } = await again.read("one", 0, everMs);
+    expect(episodes).toMatchObject([{ told: { kind: "log", atMs: start, text: "PANIC" } }]);
+    expect(watched).toEqual([]);
+    await again.close();
+  });
+
   it("tells from when until when something was so, and what still is", async () => {
     const past = openAt();
     for (const [second, level] of [

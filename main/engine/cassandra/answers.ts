@@ -1,6 +1,7 @@
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { ParseError } from "../../probe/probe";
 import type { Replication, RingNode } from "./ring";
+import { spanOf, type TokenSpan } from "./subranges";
 
 /** A node as it tells of itself, or as another tells of it. */
 export interface ToldNode extends RingNode {
@@ -264,7 +265,12 @@ export interface Repair {
   readonly isDone: boolean;
   readonly hasSucceeded: boolean;
   readonly problem: string | null;
-  /** All copies of at least the ranges that this node owns first; not a preview, nor of some hosts alone. */
+  readonly ranges: readonly TokenSpan[];
+  /** Not incremental. */
+  readonly isFull: boolean;
+  /** Nodes that took part, this one too. */
+  readonly copies: number;
+  /** Of all copies of its ranges; not a preview, nor of some hosts alone, nor one that passes over those that are down. */
   readonly isWhole: boolean;
 }
 
@@ -276,9 +282,13 @@ export function parseRepairs(text: string): readonly Repair[] {
     isDone: row.flag("completed"),
     hasSucceeded: row.textOrNull("status") === "success",
     problem: row.textOrNull("failure_cause"),
+    ranges: row.texts("options_ranges").map(spanOf),
+    // `options_incremental` is never filled in (4.1, 5.0).
+    isFull: row.textOrNull("type") === "full",
+    copies: row.texts("participants").length + 1,
     isWhole:
       row.textOrNull("options_preview_kind") === "NONE" &&
-      !row.flag("options_subrange_repair") &&
+      !row.flag("options_force_repair") &&
       [...row.texts("options_data_centers"), ...row.texts("options_hosts")].length === 0,
   }));
 }

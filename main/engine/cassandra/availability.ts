@@ -1,5 +1,6 @@
+import { isUnknown } from "../shared/member-process";
 import { copiesOf, spareOf, type Replicas, type Replication, type Spare } from "./ring";
-import { isServing, type CassandraSnapshot, type Node, type Spread } from "./snapshot";
+import { isServing, type CassandraSnapshot, type Node, type Place, type Spread } from "./snapshot";
 
 /**
  * Nodes that take requests and reach the same others. There is one side where all is well, and more where the network is split: what one
@@ -115,9 +116,30 @@ export function spareAt(
   return spareOf(countedReplicas(snapshot, keyspace, level), level.needs, isLive, nameOf);
 }
 
-/** The part of the ring, 0 to 1, whose rows no node can serve at this level; only what is proven to be down counts as lost. */
+/** The part of the ring, 0 to 1, whose rows no node that can be read serves at this level; only what is proven to be down counts as lost. */
 export function refusedShare(snapshot: CassandraSnapshot, keyspace: Spread, level: Level): number {
-  const sides = sidesOf(snapshot);
+  return shareRefusedBy(sidesOf(snapshot), snapshot, keyspace, level);
+}
+
+/**
+ * The part of it that nobody else can serve either: nodes that are neither read nor heard, and not proven to have ended, may serve each other on
+ * the far side of a split.
+ */
+export function provenRefusedShare(snapshot: CassandraSnapshot, keyspace: Spread, level: Level): number {
+  const farSide = { mayReach: snapshot.places.map(isHidden) };
+  return shareRefusedBy([...sidesOf(snapshot), farSide], snapshot, keyspace, level);
+}
+
+export function isHidden({ node, state }: Place): boolean {
+  return state !== "up" && (node === null || isUnknown(node.standing));
+}
+
+function shareRefusedBy(
+  sides: readonly Pick<Side, "mayReach">[],
+  snapshot: CassandraSnapshot,
+  keyspace: Spread,
+  level: Level,
+): number {
   const counted = countedReplicas(snapshot, keyspace, level);
   const isRefused = (nodes: readonly number[]): boolean =>
     !sides.some(({ mayReach }) => nodes.filter((node) => mayReach[node] === true).length >= level.needs);

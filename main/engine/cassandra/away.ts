@@ -27,6 +27,16 @@ export function missesWritesMs(snapshot: CassandraSnapshot, node: Node): number 
   return agesMs.length === 0 ? null : Math.max(...agesMs);
 }
 
+/**
+ * Also by what its own disk tells, which only a recovery asks: where nobody wrote in the first hours, the others keep nothing for it. A start that
+ * failed since makes it seem shorter.
+ */
+export function awayAtLeastMs(snapshot: CassandraSnapshot, node: Node): number {
+  const { storage } = node.readings;
+  const idleMs = storage.kind === "value" ? storage.value.idleMs : null;
+  return Math.max(missesWritesMs(snapshot, node) ?? 0, idleMs ?? 0);
+}
+
 /** The table that forgets its deletions first; null where none has copies that could miss one. */
 export function firstToForget(snapshot: CassandraSnapshot): Table | null {
   return [...judgedTables(snapshot)].sort((one, other) => one.graceMs - other.graceMs)[0] ?? null;

@@ -7,7 +7,7 @@ import { compareWitnesses } from "../shared/witnesses";
 import { judgedTables, lastRepaired } from "./repaired";
 import { ownedShares } from "./ring";
 import { ringMap } from "./ring-map";
-import { isServing, type CassandraSnapshot, type Node } from "./snapshot";
+import { isServing, type CassandraSnapshot, type Node, type Place } from "./snapshot";
 
 export function cassandraConsistency(snapshot: CassandraSnapshot): Consistency {
   const claim = (name: string, says: (node: Node) => Figure): WitnessTable =>
@@ -20,7 +20,13 @@ export function cassandraConsistency(snapshot: CassandraSnapshot): Consistency {
       claim("ring", ({ readings: { peers } }) => figureOf(peers, "count", (others) => others.length + 1)),
       claim("down", (node) => downFor(snapshot, node)),
     ],
-    tables: [nodeTable(snapshot), keyspaceTable(snapshot), hintTable(snapshot), repairTable(snapshot)],
+    tables: [
+      nodeTable(snapshot),
+      keyspaceTable(snapshot),
+      hintTable(snapshot),
+      compactionTable(snapshot),
+      repairTable(snapshot),
+    ],
     maps: snapshot.ring === null ? [] : [ringMap(snapshot, snapshot.ring)],
   };
 }
@@ -90,7 +96,12 @@ function keyspaceTable(snapshot: CassandraSnapshot): FactTable {
             : sentence("cassandra/placement-unknown");
         },
       ],
-      ["cassandra/column.ownership", "text", ({ replicas }) => ownershipText(snapshot, replicas)],
+      ["cassandra/column.ownership", "text", ({ replicas }) => ownershipText(snapshot, replicas, ({ name }) => name)],
+      [
+        "cassandra/column.rackOwnership",
+        "text",
+        ({ replicas }) => ownershipText(snapshot, replicas, ({ told }) => `${told.dataCentre} ${told.rack}`),
+      ],
     ],
     complete: keyspaces.length > 0,
     evidence,
@@ -100,10 +111,17 @@ function keyspaceTable(snapshot: CassandraSnapshot): FactTable {
 function ownershipText(
   { ring, places }: CassandraSnapshot,
   replicas: CassandraSnapshot["keyspaces"][number]["replicas"],
+  ownerOf: (place: Place) => string,
 ): string | Sentence {
   if (ring === null || replicas.length === 0) return sentence("cassandra/placement-unknown");
   const shares = ownedShares(ring, replicas);
-  return places.map(({ name }, at) => `${name} ${Math.round((shares[at] ?? 0) * 100)} %`).join(", ");
+  const owned = new Map<string, number>();
+  for (const [at, place] of places.entries())
+    owned.set(ownerOf(place), (owned.get(ownerOf(place)) ?? 0) + (shares[at] ?? 0));
+  return [...owned]
+    .map(([owner, share]) => `${owner}: ${Math.round(share * 100)} %`)
+    .sort()
+    .join(", ");
 }
 
 function hintTable(snapshot: CassandraSnapshot): FactTable {
@@ -124,6 +142,28 @@ function hintTable(snapshot: CassandraSnapshot): FactTable {
     ],
     complete: nodes.every(({ readings: { hints } }) => hints.kind === "value"),
     evidence: evidenceOf(snapshot, ({ hints }) => hints),
+  });
+}
+
+/** What `nodetool compactionstats` lists. */
+function compactionTable(snapshot: CassandraSnapshot): FactTable {
+  const { nodes } = snapshot;
+  return factTable({
+    name: "cassandra/table.compactions",
+    rows: nodes.flatMap(({ member, readings: { tasks } }) =>
+      (tasks.kind === "value" ? tasks.value : []).map((of) => ({ subject: member, from: tasks.evidence.id, of })),
+    ),
+    columns: [
+      ["cassandra/column.table", "text", ({ table }) => table],
+      ["cassandra/column.kind", "text", ({ kind }) => kind],
+      [
+        "cassandra/column.progress",
+        "ratio",
+        ({ done, total }) => (total > 0 ? done / total : sentence("probe/not-told")),
+      ],
+    ],
+    complete: nodes.every(({ readings: { tasks } }) => tasks.kind === "value"),
+    evidence: evidenceOf(snapshot, ({ tasks }) => tasks),
   });
 }
 

@@ -23,7 +23,7 @@ done
 if [ -z "$found" ] || [ ! -r "$found" ]; then echo closed; exit 0; fi
 echo "configuration $found"
 awk '/^[a-z_]+ *:/ { top = $1; sub(/:.*/, "", top) }
- top ~ /^(cluster_name|native_transport_port|native_transport_port_ssl|rpc_address|listen_address|broadcast_address|storage_port|data_file_directories)$/ { print "file " $0 }
+ top ~ /^(cluster_name|native_transport_port|native_transport_port_ssl|rpc_address|listen_address|broadcast_address|storage_port|data_file_directories|hints_directory)$/ { print "file " $0 }
  /^ *-? *seeds *:/ { sub(/^ *-? */, ""); print "file " $0 }' "$found"
 `.trim();
 
@@ -158,9 +158,14 @@ function property(argv: readonly string[], name: string): string | undefined {
   return argv.find((word) => word.startsWith(`-D${name}=`))?.slice(name.length + 3);
 }
 
+function jmxPortOf(argv: readonly string[]): number {
+  const names = ["com.sun.management.jmxremote.port", "cassandra.jmx.remote.port", "cassandra.jmx.local.port"];
+  return names.map((name) => Number(property(argv, name))).find(Number.isInteger) ?? cassandraSettings.jmxPort.default;
+}
+
 function settingsOf(ask: DiscoveryAsk, process: HostProcess, configured: Configured): CassandraSite["settings"] {
   const { argv, account, service } = process;
-  const storage = property(argv, "cassandra.storagedir") ?? "/var/lib/cassandra";
+  const storageDirectory = property(argv, "cassandra.storagedir") ?? "";
   const reached = configured.setting("broadcast_address") ?? configured.setting("listen_address") ?? ask.address;
   return {
     host: dialled(configured.setting("rpc_address"), ask.address),
@@ -168,8 +173,12 @@ function settingsOf(ask: DiscoveryAsk, process: HostProcess, configured: Configu
     ...givenTls(ask),
     user: ask.given.user,
     address: `${reached}:${configured.setting("storage_port") ?? "7000"}`,
+    jmxPort: jmxPortOf(argv),
     configFile: configured.file ?? "",
-    dataDirectory: configured.dataDirectory === "" ? `${storage}/data` : configured.dataDirectory,
+    dataDirectory:
+      configured.dataDirectory === "" ? `${storageDirectory || "/var/lib/cassandra"}/data` : configured.dataDirectory,
+    storageDirectory,
+    hintsDirectory: configured.setting("hints_directory") ?? `${storageDirectory || "/var/lib/cassandra"}/hints`,
     logDirectory: property(argv, "cassandra.logdir") ?? cassandraSettings.logDirectory.default,
     account: account === "" ? "cassandra" : account,
     control: controlText(service),

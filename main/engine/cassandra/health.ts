@@ -1,10 +1,12 @@
 import type { FindingCode, Subject } from "../../../contract/health";
 import { sentence } from "../../../contract/sentence";
+import { isSilence } from "../../probe/probe";
 import type { Detection, DoubtfulDetection, HealthRule } from "../engine";
 import { unknownAmong } from "../shared/member-process";
 import { ofEachMember, whereAnswersDiffer, wherePartlyRead } from "../shared/member-rule";
 import { isRemoved } from "./away";
-import { levelText, quorumsOf, refusedShare, sidesOf } from "./availability";
+import { levelText, provenRefusedShare, quorumsOf, refusedShare, sidesOf } from "./availability";
+import { loadRules } from "./health/load";
 import { judgedTables, lastRepaired } from "./repaired";
 import { copiesOf } from "./ring";
 import { isServing, servedKeyspaces, type CassandraSnapshot, type Node } from "./snapshot";
@@ -14,8 +16,6 @@ type Rule = HealthRule<CassandraSnapshot>;
 const cluster: Subject = { kind: "cluster" };
 /** Cassandra's own default of `max_hint_window`, where a node does not tell it. */
 const standardHintWindowMs = 3 * 3_600_000;
-/** So many tasks wait for each that may run at once. */
-const waitingPerThread = 15;
 
 const names = (nodes: readonly Node[]): string => nodes.map(({ member }) => member).join(", ");
 const lookedAt = ({ nodes }: CassandraSnapshot): readonly string[] =>
@@ -25,11 +25,7 @@ const lookedAt = ({ nodes }: CassandraSnapshot): readonly string[] =>
     liveness.evidence.id,
   ]);
 
-type Evident = "local" | "liveness" | "inbound";
-const each = ofEachMember<Evident, Node & Pick<Node["readings"], Evident>, CassandraSnapshot>(
-  ({ nodes }) => nodes.map((node) => ({ ...node, inbound: node.readings.inbound })),
-  "local",
-);
+const each = ofEachMember<"local" | "liveness", Node, CassandraSnapshot>(({ nodes }) => nodes, "local");
 
 const nodeRules: readonly FindingCode[] = ["cassandra/NodeStopped", "cassandra/NodeHung", "cassandra/NodeNotHeard"];
 
@@ -61,9 +57,11 @@ export const cassandraHealth: readonly Rule[] = [
     find: (snapshot) =>
       snapshot.nodes.some(isServing)
         ? servedKeyspaces(snapshot).flatMap((keyspace) =>
-            quorumsOf(keyspace.replication).flatMap((level): readonly Detection[] => {
-              const share = keyspace.replicas.length === 0 ? 0 : refusedShare(snapshot, keyspace, level);
-              if (share === 0) return [];
+            quorumsOf(keyspace.replication).flatMap((level): readonly DoubtfulDetection[] => {
+              const seen = keyspace.replicas.length === 0 ? 0 : refusedShare(snapshot, keyspace, level);
+              if (seen === 0) return [];
+              const proven = provenRefusedShare(snapshot, keyspace, level);
+              const share = proven === 0 ? seen : proven;
               const facts = {
                 keyspace: keyspace.name,
                 level: levelText(level),
@@ -76,7 +74,9 @@ export const cassandraHealth: readonly Rule[] = [
                   .join(", "),
               };
               const subject: Subject = { kind: "object", object: `${keyspace.name} ${levelText(level)}`, member: "" };
-              return [{ subject, facts, evidence: lookedAt(snapshot) }];
+              const detection = { subject, facts, evidence: lookedAt(snapshot) };
+              if (proven > 0) return [detection];
+              return [{ ...detection, cannotTell: sentence("cassandra/not-all-seen", { members: facts.down }) }];
             }),
           )
         : [],
@@ -155,6 +155,8 @@ export const cassandraHealth: readonly Rule[] = [
         readings.repairs,
         readings.options,
         readings.liveness,
+        // JMX that is closed to this desktop is told with its figures; one that falls silent may hide a full heap.
+        ...(readings.jvm.kind === "failed" && isSilence(readings.jvm.reason) ? [readings.jvm] : []),
       ],
     })),
   ),
@@ -209,45 +211,7 @@ export const cassandraHealth: readonly Rule[] = [
       });
     },
   },
-  each("cassandra/MessagesDropped", "watch", (node, { places }) => {
-    const { inbound, outbound } = node.readings;
-    const before = node.previous;
-    if (inbound.kind !== "value" || outbound.kind !== "value") return null;
-    if (before?.inbound.kind !== "value" || before.outbound.kind !== "value") return null;
-    // What is meant for a node that is down is kept as hints, and no fault of this one.
-    const isUp = (address: string): boolean => places.find(({ told }) => told.address === address)?.state === "up";
-    const grown = (
-      now: readonly { address: string; count: number }[],
-      then: readonly { address: string; count: number }[],
-    ): number =>
-      now.reduce((sum, { address, count }) => {
-        const earlier = then.find((one) => one.address === address)?.count ?? count;
-        return isUp(address) ? sum + Math.max(0, count - earlier) : sum;
-      }, 0);
-    const late = ({ address, dropped: count }: { address: string; dropped: number }) => ({ address, count });
-    const unsent = ({ address, droppedOut: count }: { address: string; droppedOut: number }) => ({ address, count });
-    const count =
-      grown(inbound.value.map(late), before.inbound.value.map(late)) +
-      grown(outbound.value.map(unsent), before.outbound.value.map(unsent));
-    const seconds = Math.round((inbound.evidence.takenAt - before.inbound.evidence.takenAt) / 1000);
-    return count === 0 ? null : { facts: { count, seconds }, of: "inbound" };
-  }),
-  {
-    code: "cassandra/TasksWaiting",
-    level: "watch",
-    find: ({ nodes }) =>
-      nodes.flatMap(({ member, readings: { pools } }) =>
-        pools.kind !== "value"
-          ? []
-          : pools.value
-              .filter(({ waiting, limit }) => waiting > waitingPerThread * Math.max(1, limit))
-              .map(({ name, waiting, limit }) => ({
-                subject: { kind: "object", object: name, member },
-                facts: { member, pool: name, waiting, limit },
-                evidence: [pools.evidence.id],
-              })),
-      ),
-  },
+  ...loadRules,
   {
     code: "cassandra/RepairOverdue",
     level: "degraded",

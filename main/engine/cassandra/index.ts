@@ -3,6 +3,7 @@ import { withSharedMessages } from "../shared/messages";
 import { cassandraBalance } from "./balance";
 import { cassandraConsistency } from "./consistency";
 import { cassandraDiscovery } from "./discovery";
+import { cassandraDrawing } from "./drawing";
 import { cassandraHealth } from "./health";
 import { cassandraLogs } from "./logs";
 import { cassandraMembers } from "./members";
@@ -17,13 +18,13 @@ import { removeNode } from "./recovery/remove-node";
 import { repairKeyspace } from "./recovery/repair";
 import { replaceNode } from "./recovery/replace-node";
 import { restartNode } from "./recovery/restart";
-import { rollingRestart } from "./recovery/rolling-restart";
+import { rollingRestart, rollingRestartByRack } from "./recovery/rolling-restart";
 import { cassandraSettings } from "./settings";
 import { snapshotCassandra } from "./snapshot";
 import { cassandraIfGone } from "./if-gone";
 import { cassandraTolerance } from "./tolerance";
 
-/** Cassandra 4.1 and 5.0, over CQL alone: its system and virtual tables, asked of every node. */
+/** Cassandra 4.1 and 5.0, by the system and virtual tables of every node, and by JMX for what they do not tell. */
 export const cassandra = defineEngine({
   id: "cassandra",
   settings: cassandraSettings,
@@ -32,6 +33,7 @@ export const cassandra = defineEngine({
   probes: cassandraProbes,
   snapshot: snapshotCassandra,
   members: cassandraMembers,
+  drawing: cassandraDrawing,
   health: cassandraHealth,
   balance: cassandraBalance,
   consistency: cassandraConsistency,
@@ -42,6 +44,7 @@ export const cassandra = defineEngine({
     restartNode,
     endHungNode,
     rollingRestart,
+    rollingRestartByRack,
     repairKeyspace,
     replaceNode,
     removeNode,

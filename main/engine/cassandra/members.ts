@@ -3,6 +3,8 @@ import type { NamedFigure } from "../../../contract/health";
 import { sentence } from "../../../contract/sentence";
 import type { EngineMember } from "../engine";
 import { figureOf, known, missing, nothing } from "../shared/figure-of";
+import { notableRise } from "../shared/notable-rise";
+import { pausedShare } from "./jvm";
 import { noRing, type CassandraSnapshot, type Node } from "./snapshot";
 
 /** One entry a node, with the figures of the members table. */
@@ -36,12 +38,17 @@ export function roleOf({ standing, local, liveness }: Node): Figure {
 function figuresOf({ ring }: CassandraSnapshot, node: Node): readonly NamedFigure[] {
   const { local, pools, hints, tasks } = node.readings;
   const figure = (name: string, value: Figure): NamedFigure => ({ name: `cassandra/figure.${name}`, figure: value });
-  const waiting = (pool: string): Figure =>
-    figureOf(
-      pools,
-      "count",
-      (all) => all.find(({ name }) => name === pool)?.waiting ?? nothing(sentence("cassandra/pool-unused")),
-    );
+  const waiting = (name: string, pool: string): NamedFigure => ({
+    ...figure(
+      name,
+      figureOf(
+        pools,
+        "count",
+        (all) => all.find((one) => one.name === pool)?.waiting ?? nothing(sentence("cassandra/pool-unused")),
+      ),
+    ),
+    notableRise: notableRise.waiting,
+  });
   return [
     figure(
       "dataCentre",
@@ -68,13 +75,14 @@ function figuresOf({ ring }: CassandraSnapshot, node: Node): readonly NamedFigur
       figureOf(local, "count", ({ tokens }) => tokens.length),
     ),
     figure("requests", requestRate(node)),
-    figure("readsWaiting", waiting("ReadStage")),
-    figure("writesWaiting", waiting("MutationStage")),
-    figure("compactionsWaiting", waiting("CompactionExecutor")),
+    waiting("readsWaiting", "ReadStage"),
+    waiting("writesWaiting", "MutationStage"),
+    waiting("compactionsWaiting", "CompactionExecutor"),
     figure(
       "compactionsRunning",
       figureOf(tasks, "count", (all) => all.length),
     ),
+    ...jvmFigures(node),
     figure(
       "hintFiles",
       figureOf(hints, "count", (all) => all.reduce((sum, { files }) => sum + files, 0)),
@@ -83,6 +91,20 @@ function figuresOf({ ring }: CassandraSnapshot, node: Node): readonly NamedFigur
       "version",
       figureOf(local, "text", ({ release }) => release),
     ),
+  ];
+}
+
+function jvmFigures({ readings: { jvm }, previous }: Node): readonly NamedFigure[] {
+  return [
+    {
+      name: "cassandra/figure.compactionsPending",
+      figure: figureOf(jvm, "count", ({ pendingCompactions }) => pendingCompactions),
+    },
+    { name: "cassandra/figure.heap", figure: figureOf(jvm, "ratio", ({ heapShare }) => heapShare) },
+    {
+      name: "cassandra/figure.paused",
+      figure: figureOf(jvm, "ratio", () => pausedShare(previous?.jvm, jvm) ?? sentence("cassandra/needs-two-readings")),
+    },
   ];
 }
 

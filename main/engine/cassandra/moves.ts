@@ -63,10 +63,11 @@ export function movesFrom(snapshot: CassandraSnapshot, place: Place, after: Cass
 
 /** What a node keeps on its disk, as it last told the others; also of one that is dead. */
 export function loadToldOf({ nodes }: CassandraSnapshot, { told }: Place): number | null {
-  const loads = nodes.flatMap(({ readings: { gossip } }) =>
-    gossip.kind === "value" ? gossip.value.filter(({ address }) => address === told.address) : [],
-  );
-  return loads.find(({ loadBytes }) => loadBytes !== null)?.loadBytes ?? null;
+  for (const { gossip } of nodes.map(({ readings }) => readings)) {
+    const heard = gossip.kind === "value" ? gossip.value.find(({ address }) => address === told.address) : undefined;
+    if (heard?.loadBytes != null) return heard.loadBytes;
+  }
+  return null;
 }
 
 /** Levels of each keyspace at which fewer nodes may fail once the ring is another one: `shop QUORUM: 1 → 0`. */

@@ -3,6 +3,8 @@ import { keeperProbe, type Keeper } from "../shared/keeper";
 import { activityProbe, type Activity } from "../shared/process-activity";
 import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 import { cleanupsProbe, type Cleanups } from "./cleanups";
+import { hintFilesProbe } from "./hint-files";
+import { jvmProbe, type Jvm } from "./jvm";
 import { parseRepairHistory, type RepairHistory } from "./repair-history";
 import { cqlCall, type CassandraSite } from "./settings";
 import { storageProbe, type Storage } from "./storage";
@@ -44,6 +46,7 @@ export interface CassandraProbes extends Readonly<Record<string, Probe<unknown>>
   readonly inbound: Probe<readonly Inbound[]>;
   readonly pools: Probe<readonly Pool[]>;
   readonly hints: Probe<readonly Hints[]>;
+  readonly hintFiles: Probe<readonly Hints[]>;
   readonly tasks: Probe<readonly Task[]>;
   readonly streams: Probe<readonly Stream[]>;
   readonly keyspaces: Probe<readonly Keyspace[]>;
@@ -51,6 +54,7 @@ export interface CassandraProbes extends Readonly<Record<string, Probe<unknown>>
   readonly repairs: Probe<readonly Repair[]>;
   readonly repairHistory: Probe<RepairHistory>;
   readonly options: Probe<Options>;
+  readonly jvm: Probe<Jvm>;
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<Activity>;
   readonly keeper: Probe<Keeper>;
@@ -86,6 +90,7 @@ export function cassandraProbes(site: CassandraSite): CassandraProbes {
       "SELECT JSON name, active_tasks, active_tasks_limit, pending_tasks, blocked_tasks_all_time, completed_tasks FROM system_views.thread_pools",
       parsePools,
     ),
+    hintFiles: hintFilesProbe(site),
     hints: table("SELECT JSON host_id, address, port, files, oldest FROM system_views.pending_hints", parseHints),
     tasks: table(
       "SELECT JSON keyspace_name, table_name, kind, progress, total FROM system_views.sstable_tasks",
@@ -99,8 +104,9 @@ export function cassandraProbes(site: CassandraSite): CassandraProbes {
       seldomMs,
     ),
     repairs: table(
-      "SELECT JSON keyspace_name, table_names, status, completed, failure_cause, state_init_timestamp, options_preview_kind, options_subrange_repair, options_data_centers, options_hosts FROM system_views.repairs",
+      "SELECT JSON keyspace_name, table_names, status, completed, failure_cause, state_init_timestamp, options_preview_kind, options_ranges, type, participants, options_force_repair, options_data_centers, options_hosts FROM system_views.repairs",
       parseRepairs,
+      seldomMs,
     ),
     // Its rows lie spread over the cluster.
     repairHistory: {
@@ -109,6 +115,9 @@ export function cassandraProbes(site: CassandraSite): CassandraProbes {
         parseRepairHistory,
         rarelyMs,
       ),
+      // Half a kilobyte for each subrange that was repaired within thirty days.
+      maxBytes: 32 << 20,
+      deadlineMs: 15_000,
       asked: "in-cycles",
     },
     options: table(
@@ -116,6 +125,7 @@ export function cassandraProbes(site: CassandraSite): CassandraProbes {
       parseOptions,
       rarelyMs,
     ),
+    jvm: jvmProbe(site),
     liveness: { ask: { kind: "read", script: livenessScript(process) }, parse: parseLiveness },
     activity: activityProbe(process, port),
     keeper: keeperProbe(control),

@@ -1,5 +1,5 @@
 import { parseJsonObject } from "../../probe/parse/json";
-import { ParseError } from "../../probe/probe";
+import { spanOf, type TokenSpan } from "./subranges";
 
 /** Of each table, as `keyspace.table`, since when every row of it was repaired; null while a part of its ring never was. */
 export type RepairHistory = ReadonlyMap<string, number | null>;
@@ -7,12 +7,6 @@ export type RepairHistory = ReadonlyMap<string, number | null>;
 interface Repaired {
   readonly startedAt: number;
   readonly ranges: readonly TokenSpan[];
-}
-
-/** After `from`, up to `to`; goes over the end of the ring where `to` is not greater. */
-interface TokenSpan {
-  readonly from: bigint;
-  readonly to: bigint;
 }
 
 /**
@@ -32,6 +26,8 @@ export function parseRepairHistory(text: string): RepairHistory {
     const options = row.object("options");
     const isPart = ["hosts", "dataCenters"].some((name) => (options.textOrNull(name) ?? "") !== "");
     if (isPart || (options.textOrNull("previewKind") ?? "NONE") !== "NONE") continue;
+    // The one passes over nodes that are down, the other compares no rows.
+    if (["forceRepair", "paxosOnly"].some((name) => options.textOrNull(name) === "true")) continue;
     const startedAt = Date.parse((row.textOrNull("started_at") ?? "").replace(" ", "T"));
     const ranges = row.texts("successful_ranges").map(spanOf);
     if (Number.isNaN(startedAt) || ranges.length === 0) continue;
@@ -42,13 +38,6 @@ export function parseRepairHistory(text: string): RepairHistory {
     }
   }
   return new Map([...byTable].map(([table, repairs]) => [table, wholeSince(repairs)]));
-}
-
-/** `(-1537228672809129308,-768614336404564658]` */
-function spanOf(text: string): TokenSpan {
-  const found = /^\((-?\d+),(-?\d+)\]$/.exec(text);
-  if (found === null) throw new ParseError("a repaired range", text);
-  return { from: BigInt(found[1] ?? 0), to: BigInt(found[2] ?? 0) };
 }
 
 /** The newest repairs are laid over the ring first; the one that fills its last gap tells. */

@@ -1,7 +1,8 @@
 import { sentence, type Sentence } from "../../../contract/sentence";
-import type { Table } from "./answers";
+import type { Repair, Table } from "./answers";
+import { wholeSince } from "./repair-history";
 import { copiesOf } from "./ring";
-import type { CassandraSnapshot } from "./snapshot";
+import type { CassandraSnapshot, Node } from "./snapshot";
 
 /** Tables of which a copy may miss a deletion. */
 export function judgedTables({ tables, keyspaces }: CassandraSnapshot): readonly Table[] {
@@ -16,24 +17,30 @@ export function lastRepaired(snapshot: CassandraSnapshot, table: Table): number 
   const [history] = snapshot.nodes.flatMap(({ readings: { repairHistory } }) =>
     repairHistory.kind === "value" ? [repairHistory.value] : [],
   );
-  const recent = repairedByAll(snapshot, table);
+  const recent = repairedLately(snapshot, table);
   if (history === undefined) return recent ?? sentence("cassandra/history-unread");
   const old = history.get(`${table.keyspace}.${table.table}`) ?? null;
   return old === null || recent === null ? (old ?? recent) : Math.max(old, recent);
 }
 
-/**
- * What the nodes tell of the repairs begun from them, which is read more often than the history: where each node of the ring has repaired at
- * least the ranges it owns first, all are. The oldest of their newest counts.
- */
-function repairedByAll({ places }: CassandraSnapshot, { keyspace, table }: Table): number | null {
-  const newest = places.map(({ node }) => {
-    const repairs = node?.readings.repairs;
-    if (repairs?.kind !== "value") return 0;
-    return repairs.value
-      .filter((one) => one.isWhole && one.hasSucceeded && one.keyspace === keyspace && one.tables.includes(table))
-      .reduce((latest, { startedAt }) => Math.max(latest, startedAt), 0);
-  });
-  const oldest = Math.min(...newest);
-  return newest.length === 0 || oldest === 0 ? null : oldest;
+/** Those begun from this node that brought all copies of their ranges together. */
+export function goodRepairs({ readings: { repairs } }: Node, keyspace: string): readonly Repair[] {
+  return repairs.kind === "value"
+    ? repairs.value.filter((one) => one.isWhole && one.hasSucceeded && one.keyspace === keyspace)
+    : [];
+}
+
+/** The tables of a keyspace mostly had the same repairs, which are laid over the ring once. */
+const known = new WeakMap<CassandraSnapshot, Map<string, number | null>>();
+
+/** By what the nodes tell of the repairs begun from them, which is read more often than the history. */
+function repairedLately(snapshot: CassandraSnapshot, { keyspace, table }: Table): number | null {
+  const repairs = snapshot.nodes.flatMap((node) => goodRepairs(node, keyspace));
+  const isOwn = repairs.map(({ tables }) => tables.includes(table));
+  const key = `${keyspace} ${isOwn.map(Number).join("")}`;
+  const since = known.get(snapshot) ?? new Map<string, number | null>();
+  known.set(snapshot, since);
+  if (!since.has(key))
+    since.set(key, wholeSince(repairs.filter(({ ranges }, at) => isOwn[at] === true && ranges.length > 0)));
+  return since.get(key) ?? null;
 }

@@ -1,5 +1,6 @@
 import type { SlotMap } from "../../../contract/consistency";
-import { sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/sentence";
+import { loadToldOf } from "./moves";
 import { copiesOf, ownedShares, type Ring } from "./ring";
 import { servedKeyspaces, type CassandraSnapshot } from "./snapshot";
 
@@ -52,6 +53,18 @@ function folded({ nodes, ranges }: Ring): readonly Ranges[] {
   });
 }
 
+/** Its tokens are chosen when it joins, so it is taken to get as many as the others have, and an even share. */
+function joining(snapshot: CassandraSnapshot, ring: Ring, keyspace: string, copies: number): Sentence {
+  const { places } = snapshot;
+  const nodes = places.length + 1;
+  const loads = places.flatMap((place) => loadToldOf(snapshot, place) ?? []);
+  if (loads.length === 0 || loads.length < places.length)
+    return sentence("cassandra/what-if.joins", { keyspace, nodes });
+  const ranges = Math.round((ring.ranges.length / places.length) * Math.min(copies, nodes));
+  const bytes = Math.round(loads.reduce((sum, load) => sum + load, 0) / nodes);
+  return sentence("cassandra/what-if.joins-with", { keyspace, nodes, ranges, bytes });
+}
+
 /** Of the keyspace with most copies: every copy that a node keeps has to be made somewhere else before it may go. */
 function whatIf(snapshot: CassandraSnapshot, ring: Ring): SlotMap["whatIf"] {
   const { places } = snapshot;
@@ -62,7 +75,7 @@ function whatIf(snapshot: CassandraSnapshot, ring: Ring): SlotMap["whatIf"] {
   const keyspace = widest.name;
   const copies = copiesOf(widest.replication);
   const joins = {
-    change: sentence("cassandra/what-if.joins", { keyspace, nodes: places.length + 1 }),
+    change: joining(snapshot, ring, keyspace, copies),
     slotCount: Math.round((parts * Math.min(copies, places.length + 1)) / (places.length + 1)),
   };
   if (places.length <= copies) return [joins];

@@ -11,8 +11,13 @@ export const cassandraSettings = {
   user: { kind: "text", default: "" },
   /** `address:port` at which the other nodes reach it; tells it apart while it does not answer. */
   address: { kind: "text", default: "" },
+  /** On its own loopback. */
+  jmxPort: { kind: "number", default: 7199 },
   configFile: { kind: "text", default: "" },
   dataDirectory: { kind: "text", default: "" },
+  /** Has what its configuration gives no place of its own, such as the commit log. */
+  storageDirectory: { kind: "text", default: "" },
+  hintsDirectory: { kind: "text", default: "/var/lib/cassandra/hints" },
   logDirectory: { kind: "text", default: "/var/log/cassandra" },
   account: { kind: "text", default: "cassandra" },
   /** What starts and stops it, such as `systemd:cassandra.service`. */

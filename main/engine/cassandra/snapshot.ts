@@ -105,7 +105,9 @@ function optionsOf(nodes: readonly Node[]): Options | null {
   return first === undefined ? null : { ...first, hasLogins: told.some(({ hasLogins }) => hasLogins) };
 }
 
-function nodeOf({ site, reachability, readings, previous }: Probed, members: readonly Probed[]): Node {
+function nodeOf({ site, reachability, readings: told, previous }: Probed, members: readonly Probed[]): Node {
+  // The files tell more, where this login may look at them.
+  const readings = { ...told, hints: told.hintFiles.kind === "value" ? told.hintFiles : told.hints };
   const address = readings.local.kind === "value" ? readings.local.value.address : site.settings.address;
   return {
     site,

@@ -5,12 +5,16 @@ import type { CassandraSite } from "./settings";
 /** Where a node keeps what it must not find when it joins anew. */
 export interface StoredDirectory {
   readonly path: string;
-  /** `closed`: this login may not look into it. */
+  /** `closed`: this login may not look into it, or a link leads nowhere. */
   readonly holds: "nothing" | "files" | "closed";
-  /** A disk of its own, which cannot get another name. */
-  readonly isMountPoint: boolean;
-  readonly availableBytes: number;
+  /** A disk of its own cannot get another name; behind a link that got one, Cassandra would fill the disk that the link lies on. */
+  readonly isDiskOrLink: boolean;
+  /** Null where its disk does not tell. */
+  readonly availableBytes: number | null;
 }
+
+/** Cassandra does not start with a property that it does not know, and names it as the reason (4.1, 5.0). */
+export const barringLine = "removed_from_the_ring_do_not_start_with_old_data: true";
 
 /** What lies on a node's own disks, and whom its configuration names as seeds. */
 export interface Storage {
@@ -19,6 +23,10 @@ export interface Storage {
   readonly seeds: Seeds | null;
   /** The highest number under which data were kept aside before; 0 where none were. */
   readonly lastKept: number;
+  /** Since something was last written to its commit log, be it by a start that failed; null where there is none. */
+  readonly idleMs: number | null;
+  /** Its configuration keeps it from starting, since it was removed from the ring. */
+  readonly isBarred: boolean;
 }
 
 export interface Seeds {
@@ -29,30 +37,51 @@ export interface Seeds {
   readonly namesItself: boolean;
 }
 
-/** Its directories by its own configuration, or beside its data, where Cassandra puts them by itself. Starts processes, so only a recovery asks. */
+/**
+ * Its directories by its own configuration, or in the directory that it was started with (`cassandra.storagedir`), which also has the data that the
+ * configuration does not name. What is named by neither is told by the name of its setting. One that is not there counts as empty only where the way
+ * to it can be looked into. Starts processes, so only a recovery asks.
+ */
 const storageScript = `
-file=$1 beside=\${2%/*}
+file=$1 storage=$2 data=$3
 [ -r "$file" ] || { echo closed; exit 0; }
 named=$(awk '
 function bare(text) { sub(/[ \\t]+#.*/, "", text); gsub(/^[ \\t"\\047\\[]+|[ \\t"\\047\\]]+$/, "", text); return text }
 /^[a-z_]+ *:/ { top = $0; sub(/ *:.*/, "", top); sub(/^[^:]*:/, ""); count = split($0, each, ",")
- if (top ~ /^(data_file_directories|(commitlog|hints|saved_caches)_directory)$/)
-  for (at = 1; at <= count; at++) if (bare(each[at]) != "") print top, bare(each[at])
- next }
+ if (top ~ /^(data_file_directories|(commitlog|hints|saved_caches|local_system_data_file)_directory)$/) {
+  if (/\\[/ && !/\\]/) print top, top
+  else for (at = 1; at <= count; at++) if (bare(each[at]) != "") print top, bare(each[at])
+ } next }
 top == "data_file_directories" && /^ *- / { sub(/^ *- */, ""); print top, bare($0) }' "$file")
-for one in data_file_directories:data commitlog_directory:commitlog hints_directory:hints saved_caches_directory:saved_caches; do
- found=$(echo "$named" | sed -n "s/^\${one%:*} //p")
- echo "\${found:-$beside/\${one#*:}}"
-done | while read -r path; do
- holds=nothing mount=no at=$path
- if [ -e "$path" ]; then
-  [ -r "$path" ] && [ -x "$path" ] || holds=closed
-  for one in "$path"/*; do [ -e "$one" ] && [ "\${one##*/}" != lost+found ] && holds=files; done
-  mountpoint -q "$path" && mount=yes
- else at=\${path%/*}; fi
+told() { echo "$named" | sed -n "s/^$1 //p"; }
+[ "$storage" ] || [ "$(told data_file_directories)" ] || storage=\${data%/*}
+place() {
+ found=$(told "$1")
+ echo "\${found:-\${storage:+$storage/$2}}" | sed "s/^$/$1/"
+}
+{
+ place data_file_directories data
+ place commitlog_directory commitlog
+ place hints_directory hints
+ place saved_caches_directory saved_caches
+ told local_system_data_file_directory
+} | sed 's,\\(.\\)/*$,\\1,' | while read -r path; do
+ case $path in /*) ;; '') continue ;; *) echo "directory closed no - $path"; continue ;; esac
+ holds=nothing own=no at=$path
+ until [ -e "$at" ] || [ -L "$at" ]; do at=\${at%/*}; at=\${at:-/}; done
+ if [ "$at" = "$path" ]; then
+  inside=$(ls -A "$path/") || holds=closed
+  echo "$inside" | grep -qvx -e lost+found -e '' && holds=files
+  { [ -L "$path" ] || mountpoint -q "$path"; } && own=yes
+ else [ -x "$at" ] || holds=closed; fi
  for one in "$path".kept-*; do [ -e "$one" ] && echo "kept \${one##*.kept-}"; done
- echo "directory $holds $mount $(df -Pk "$at" | awk 'END { print $4 }') $path"
+ free=$(df -Pk "$at" | awk 'NR == 2 { print $4 }')
+ echo "directory $holds $own \${free:--} $path"
 done
+log=$(place commitlog_directory commitlog)
+last=$(stat -c %Y "$log" "$log"/* | sort -n | tail -n 1)
+[ "$last" ] && echo "idle $(($(date +%s) - last))"
+grep -qx '${barringLine}' "$file" && echo barred
 line=$(grep -m 1 -E '^ *-? *seeds *:' "$file") || exit 0
 echo "seeds $line"
 echo "$line" | sed 's/^[^:]*://; s/#.*//' | tr -d "\\"' " | tr , '\\n' | while read -r seed; do
@@ -61,9 +90,10 @@ echo "$line" | sed 's/^[^:]*://; s/#.*//' | tr -d "\\"' " | tr , '\\n' | while r
 done`.trim();
 
 export function storageProbe({ settings }: CassandraSite): Probe<Storage> {
-  const { configFile, dataDirectory, address } = settings;
+  const { configFile, storageDirectory, dataDirectory, address } = settings;
+  const argv = ["/bin/sh", "-c", storageScript, "sh", configFile, storageDirectory, dataDirectory] as const;
   return {
-    ask: { kind: "run", command: { argv: ["/bin/sh", "-c", storageScript, "sh", configFile, dataDirectory] } },
+    ask: { kind: "run", command: { argv } },
     parse: (text) => parseStorage(text, address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "")),
     asked: "for-recoveries",
   };
@@ -73,27 +103,41 @@ export function storageProbe({ settings }: CassandraSite): Probe<Storage> {
  * ```
  * kept 1
  * directory files no 471852 /var/lib/cassandra/data
+ * idle 42
  * seeds       - seeds: "10.0.0.31,10.0.0.32"
  * seed 10.0.0.31 10.0.0.31
  * ```
  */
 export function parseStorage(text: string, ownAddress: string): Storage {
   if (/^closed$/m.test(text)) throw new NotThere(sentence("cassandra/configuration-not-read"));
-  const directories = [...text.matchAll(/^directory (nothing|files|closed) (yes|no) (\d+) (\/.+)$/gm)].map(
-    ([, holds, mount, kilobytes, path]): StoredDirectory => ({
-      path: path ?? "",
-      holds: holds as StoredDirectory["holds"],
-      isMountPoint: mount === "yes",
-      availableBytes: Number(kilobytes) * 1024,
-    }),
-  );
+  const directories = [...text.matchAll(/^directory .*$/gm)].map(([line]) => parseDirectory(line));
   if (directories.length === 0) throw new ParseError("the directories of the node", text);
   const own = [...text.matchAll(/^seed (\S+) (\S+)$/gm)].flatMap(([, seed, address]) =>
     address === ownAddress ? [seed ?? ""] : [],
   );
   const line = /^seeds (.*)$/m.exec(text)?.[1];
   const kept = [...text.matchAll(/^kept (\d+)$/gm)].map(([, number]) => Number(number));
-  return { directories, lastKept: Math.max(0, ...kept), seeds: line === undefined ? null : seedsIn(line, own) };
+  const idle = /^idle (\d+)$/m.exec(text)?.[1];
+  return {
+    directories,
+    lastKept: Math.max(0, ...kept),
+    idleMs: idle === undefined ? null : Number(idle) * 1000,
+    isBarred: /^barred$/m.test(text),
+    seeds: line === undefined ? null : seedsIn(line, own),
+  };
+}
+
+/** None may drop out: what is not moved aside makes a node start as what it was. */
+function parseDirectory(line: string): StoredDirectory {
+  const found = /^directory (nothing|files|closed) (yes|no) (\d+|-) (.+)$/.exec(line);
+  if (found === null) throw new ParseError("a directory of the node", line);
+  const [, holds, own, kilobytes, path = ""] = found;
+  return {
+    path,
+    holds: holds as StoredDirectory["holds"],
+    isDiskOrLink: own === "yes",
+    availableBytes: kilobytes === "-" ? null : Number(kilobytes) * 1024,
+  };
 }
 
 function seedsIn(line: string, own: readonly string[]): Seeds {

@@ -1,20 +1,21 @@
 import { sentence } from "../../../contract/sentence";
 import type { Tolerance } from "../../../contract/tolerance";
-import { levelsOf, levelText, quorumsOf, spareAt, type Level } from "./availability";
+import { isHidden, levelsOf, levelText, provenRefusedShare, spareAt, type Level } from "./availability";
 import { servedKeyspaces, type CassandraSnapshot, type Spread } from "./snapshot";
 
-/** For each keyspace and consistency level what may still fail, in hosts; for a majority also in racks. */
+/** For each keyspace and consistency level what may still fail, in hosts and in racks. */
 export function cassandraTolerance(snapshot: CassandraSnapshot): readonly Tolerance[] {
   const evidence = snapshot.nodes.flatMap(({ readings: { local, gossip, outbound } }) => [
     local.evidence.id,
     gossip.evidence.id,
     outbound.evidence.id,
   ]);
-  const mayMiss = snapshot.places.some(({ state }) => state === "unknown");
+  const isPartHidden = snapshot.places.some(isHidden);
   const told = (names: string, keyspace: Spread, level: Level, domain: "host" | "rack"): Tolerance => {
     const facts = { keyspaces: names, level: levelText(level) };
     const spare = spareAt(snapshot, keyspace, level, domain);
-    const isKnown = keyspace.replicas.length > 0 && !(mayMiss && spare.tolerates < 0);
+    const mayBeServed = (): boolean => isPartHidden && provenRefusedShare(snapshot, keyspace, level) === 0;
+    const isKnown = keyspace.replicas.length > 0 && (spare.tolerates >= 0 || !mayBeServed());
     return {
       object: sentence(domain === "host" ? "cassandra/tolerance.hosts" : "cassandra/tolerance.racks", facts),
       needs: level.needs,
@@ -27,7 +28,7 @@ export function cassandraTolerance(snapshot: CassandraSnapshot): readonly Tolera
   };
   return alike(servedKeyspaces(snapshot)).flatMap(([names, keyspace]) => [
     ...levelsOf(keyspace.replication).map((level) => told(names, keyspace, level, "host")),
-    ...quorumsOf(keyspace.replication).map((level) => told(names, keyspace, level, "rack")),
+    ...levelsOf(keyspace.replication).map((level) => told(names, keyspace, level, "rack")),
   ]);
 }
 

@@ -48,6 +48,7 @@ export const etcdLogs: EngineLogs<typeof etcdSettings> = {
     {
       code: "etcd/log.leader-lost",
       level: "watch",
+      noticesLoss: /lost leader/,
       pattern: /lost leader [0-9a-f]+ at term|lost the TCP streaming connection|lost TCP streaming connection/,
     },
     {

@@ -3,6 +3,7 @@ import type { NamedFigure } from "../../../contract/health";
 import { sentence } from "../../../contract/sentence";
 import type { EngineMember } from "../engine";
 import { figureOf, known, missing, nothing } from "../shared/figure-of";
+import { notableRise } from "../shared/notable-rise";
 import type { MemberMetrics, MemberStatus } from "./probes";
 import { quotaOf, type EtcdMember, type EtcdSnapshot, type Since } from "./snapshot";
 
@@ -48,15 +49,23 @@ function figuresOf(member: EtcdMember): readonly NamedFigure[] {
     said("index", "count", ({ index }) => index),
     said("database", "bytes", ({ dbBytes }) => dbBytes),
     said("inUse", "bytes", ({ dbInUseBytes }) => dbInUseBytes),
-    { name: "etcd/figure.quotaUsed", figure: quotaUsed(member) },
-    { name: "etcd/figure.fsync", figure: tailFigure(member, "fsync", ({ fsyncMs }) => fsyncMs) },
-    { name: "etcd/figure.commit", figure: tailFigure(member, "commit", ({ commitMs }) => commitMs) },
+    { name: "etcd/figure.quotaUsed", fillsUp: true, figure: quotaUsed(member) },
+    {
+      name: "etcd/figure.fsync",
+      notableRise: notableRise.writeMs,
+      figure: tailFigure(member, "fsync", ({ fsyncMs }) => fsyncMs),
+    },
+    {
+      name: "etcd/figure.commit",
+      notableRise: notableRise.answerMs,
+      figure: tailFigure(member, "commit", ({ commitMs }) => commitMs),
+    },
     {
       name: "etcd/figure.requests",
       charted: "per-second",
       figure: sinceFigure(member, "per-second", (since) => since.requestsPerSecond),
     },
-    measured("pending", "count", ({ proposalsPending }) => proposalsPending),
+    { ...measured("pending", "count", ({ proposalsPending }) => proposalsPending), notableRise: notableRise.waiting },
     measured("watchers", "count", ({ watchers }) => watchers),
     measured("readTransactions", "count", ({ openReadTransactions }) => openReadTransactions),
     measured("slowReads", "count", ({ slowReads }) => slowReads),

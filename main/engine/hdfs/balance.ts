@@ -1,28 +1,98 @@
-import type { Balance } from "../../../contract/balance";
+import type { Balance, BalancePlan } from "../../../contract/balance";
+import type { EvidenceId } from "../../../contract/figure";
 import { sentence } from "../../../contract/sentence";
 import { known, missing } from "../shared/figure-of";
 import { shareOut } from "../shared/shares";
-import { activeOf, dataNodeMember, fileSystemOf, type HdfsSnapshot } from "./snapshot";
+import {
+  allowedPoints,
+  fullness,
+  movesAmong,
+  pointsOff,
+  storesOf,
+  together,
+  volumesOf,
+  type Move,
+  type Store,
+} from "./fullness";
+import { gentlest, startBalancer } from "./recovery/balancer";
+import { startDiskBalancer } from "./recovery/disk-balancer";
+import { activeOf, type HdfsSnapshot } from "./snapshot";
 
-/** What Hadoop's own balancer calls balanced: no DataNode is fuller than the mean by more than ten points. */
-const allowedPoints = 0.1;
+type Way = Pick<BalancePlan, "action" | "target">;
 
 export function hdfsBalance(snapshot: HdfsSnapshot): readonly Balance[] {
-  const id = activeOf(snapshot)?.answer.evidence.id ?? null;
-  const view = fileSystemOf(snapshot);
-  const shares = (view?.dataNodes ?? [])
-    .filter(({ state, isDead }) => !isDead && state === "In Service")
-    .flatMap((node) => {
-      const { space } = node;
-      if (space === null || space.capacityBytes === 0 || id === null) return [];
-      const amount = known(space.usedBytes / space.capacityBytes, "ratio", id);
-      return [{ member: dataNodeMember(snapshot, node) ?? node.name, amount }];
-    });
-  const mean =
-    shares.reduce((sum, { amount }) => sum + Number(amount.state === "known" ? amount.value : 0), 0) / shares.length;
-  const unread = { member: "HDFS", amount: missing(sentence("hdfs/no-one-active"), id) };
+  return [...ofDataNodes(snapshot), ...ofVolumes(snapshot)];
+}
+
+function ofDataNodes(snapshot: HdfsSnapshot): readonly Balance[] {
+  const answer = activeOf(snapshot)?.answer;
+  if (answer?.kind !== "value") {
+    const unread = missing(sentence("hdfs/no-one-active"), answer?.evidence.id ?? null);
+    return [shareOut("hdfs/balance.used", "ratio", [{ member: "HDFS" }], () => unread)];
+  }
+  const { id } = answer.evidence;
+  const stores = storesOf(snapshot);
+  const names = [...new Set(stores.map(({ rack }) => rack))].sort();
+  const racks = names.map((name) =>
+    together(
+      name,
+      stores.filter(({ rack }) => rack === name),
+    ),
+  );
+  return [
+    judged("hdfs/balance.used", stores, id, { action: startBalancer.action, target: gentlest }),
+    // Without a goal: a small rack is fuller by right, since every block wants a replica in a second one.
+    ...(racks.length > 1
+      ? [shareOut("hdfs/balance.racks", "ratio", racks, (one) => known(fullness(one), "ratio", id))]
+      : []),
+  ];
+}
+
+/** A large cluster has tens of thousands of volumes: those of the least even DataNode are shown, and each has its own figure. */
+function ofVolumes({ dataNodes }: HdfsSnapshot): readonly Balance[] {
+  const [worst] = dataNodes
+    .flatMap((dataNode) => {
+      const volumes = volumesOf(dataNode);
+      return volumes.length > 1 ? [{ dataNode, volumes, points: pointsOff(volumes) }] : [];
+    })
+    .sort((one, other) => other.points - one.points);
+  if (worst === undefined) return [];
+  const { member, answer } = worst.dataNode;
+  const balance = judged("hdfs/balance.volumes", worst.volumes, answer.evidence.id, {
+    action: startDiskBalancer.action,
+    target: member,
+  });
+  // One that was not read may be less even.
+  const isOpen = balance.verdict === "balanced" && dataNodes.some((one) => one.answer.kind !== "value");
+  return [isOpen ? { ...balance, verdict: "unknown" } : balance];
+}
+
+function judged(measure: string, stores: readonly Store[], id: EvidenceId, way: Way): Balance {
+  const moves = movesAmong(stores, allowedPoints);
+  const most = 1 + allowedPoints / 100 / fullness(together("", stores));
   // Of so few bytes even one that has them all is not that much fuller.
-  const tolerance = 1 + allowedPoints / mean < shares.length ? 1 + allowedPoints / mean : null;
-  const told = view === null ? [unread] : shares;
-  return [shareOut("hdfs/balance.used", "ratio", told, ({ amount }) => amount, { tolerance })];
+  const tolerance = moves.length > 0 || most < stores.length ? most : null;
+  const balance = shareOut(measure, "ratio", stores, (one) => known(fullness(one), "ratio", id), { tolerance });
+  // By the balancer's own rule, which also minds one that is too empty, as a new one is.
+  if (moves.length > 0) return { ...balance, verdict: "skewed", plan: { ...previewOf(stores, moves, id), ...way } };
+  return tolerance === null ? balance : { ...balance, verdict: "balanced" };
+}
+
+function previewOf(stores: readonly Store[], moves: readonly Move[], id: EvidenceId): Omit<BalancePlan, keyof Way> {
+  const gained = new Map<Store, number>();
+  for (const { from, to, bytes } of moves)
+    gained.set(from, (gained.get(from) ?? 0) - bytes).set(to, (gained.get(to) ?? 0) + bytes);
+  const skew = (all: readonly number[]): number =>
+    (Math.max(...all) * all.length) / all.reduce((one, other) => one + other);
+  return {
+    moves: moves.map(({ from, to, bytes }) => ({
+      from: from.member,
+      to: to.member,
+      what: "hdfs/balance.blocks",
+      count: Math.ceil((from.blocks * bytes) / from.usedBytes),
+      bytes: known(bytes, "bytes", id),
+    })),
+    skewBefore: skew(stores.map(fullness)),
+    skewAfter: skew(stores.map((one) => (one.usedBytes + (gained.get(one) ?? 0)) / one.capacityBytes)),
+  };
 }

@@ -1,4 +1,5 @@
 import type { Consistency, FactTable } from "../../../contract/consistency";
+import type { Figure } from "../../../contract/figure";
 import { sentence, type Sentence } from "../../../contract/sentence";
 import { factTable } from "../shared/fact-table";
 import { figureOf, known, none } from "../shared/figure-of";
@@ -14,14 +15,12 @@ export function hdfsConsistency(snapshot: HdfsSnapshot): Consistency {
       compareWitnesses(
         "hdfs/claim.active",
         [
-          ...activeAmong(snapshot).map(({ member, answer }) => ({
-            member,
-            says: known(member, "text", answer.evidence.id),
-          })),
+          ...activeByOwnWord(snapshot),
           ...dataNodes.map((one) => ({ member: one.member, says: activeSaidBy(snapshot, one) })),
         ],
         ({ says }) => says,
       ),
+      ...lockWitnesses(snapshot),
       compareWitnesses("hdfs/claim.epoch", journalNodes, ({ answer }) =>
         figureOf(answer, "count", ({ epoch }) => epoch),
       ),
@@ -29,9 +28,47 @@ export function hdfsConsistency(snapshot: HdfsSnapshot): Consistency {
         figureOf<{ readonly clusterId: string }>(answer, "text", ({ clusterId }) => clusterId),
       ),
     ],
-    tables: [transactionTable(snapshot), dataNodeTable(snapshot)],
+    tables: [transactionTable(snapshot), dataNodeTable(snapshot), ...lostFiles(snapshot)],
     maps: [],
   };
+}
+
+/** Who is active should hold the lock: each controller's host has read it from the first server of ZooKeeper that tells. */
+function lockWitnesses(snapshot: HdfsSnapshot): Consistency["witnesses"] {
+  const holder = (id: unknown): string | Sentence =>
+    id === ""
+      ? sentence("hdfs/lock-free")
+      : (snapshot.nameNodes.find(({ site }) => site.settings.nameNodeId === id)?.member ?? String(id));
+  const read = snapshot.controllers.flatMap(({ member, servers }) => {
+    const server = servers.find(({ lock }) => lock.kind === "value") ?? servers[0];
+    return server === undefined ? [] : [{ member, says: figureOf(server.lock, "text", holder) }];
+  });
+  return read.length === 0
+    ? []
+    : [compareWitnesses("hdfs/claim.lock", [...activeByOwnWord(snapshot), ...read], ({ says }) => says)];
+}
+
+function activeByOwnWord(snapshot: HdfsSnapshot): readonly { readonly member: string; readonly says: Figure }[] {
+  return activeAmong(snapshot).map(({ member, answer }) => ({
+    member,
+    says: known(member, "text", answer.evidence.id),
+  }));
+}
+
+/** The finding names the first few. */
+function lostFiles(snapshot: HdfsSnapshot): readonly FactTable[] {
+  const answer = activeOf(snapshot)?.answer;
+  if (answer?.kind !== "value" || answer.value.corruptFiles.length === 0) return [];
+  const { corruptFiles, blocks } = answer.value;
+  return [
+    factTable({
+      name: "hdfs/table.lostFiles",
+      rows: corruptFiles.map((of) => ({ subject: of.path, from: answer.evidence.id, of })),
+      columns: [["hdfs/column.blocks", "count", (file) => file.blocks]],
+      complete: blocks.missing <= corruptFiles.reduce((sum, file) => sum + file.blocks, 0),
+      evidence: [answer.evidence.id],
+    }),
+  ];
 }
 
 function activeSaidBy({ nameNodes }: HdfsSnapshot, { answer }: DataNode): ReturnType<typeof figureOf> {

@@ -1,6 +1,7 @@
 import { sentence, type Sentence } from "../../../contract/sentence";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovered, Discovery, DiscoveryAsk } from "../engine";
+import { foundTogether } from "../shared/found-together";
 import { beansCall } from "../shared/hadoop/beans";
 import {
   addressIn,
@@ -15,8 +16,9 @@ import { hadoopDaemons, ownNames, type HadoopDaemon } from "../shared/hadoop/dae
 import { isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
 import { givenTls } from "../shared/tls";
+import { parseDataNode } from "./data-node";
+import { keyFilesSetting } from "./fencing";
 import { parseNameNode } from "./name-node";
-import { parseDataNode } from "./probes";
 import { hdfsSettings, kindOf, mainClasses, webLogin, type DaemonKind, type HdfsSite } from "./settings";
 
 /** A NameNode as the configuration names it; its id is empty where there is only one. */
@@ -72,13 +74,8 @@ export function layoutOf({ setting }: HadoopConfiguration): Layout {
 export const hdfsDiscovery: Discovery = {
   processNames: ["java", "jsvc"],
   look: async (access, ask) => {
-    const daemons = await hadoopDaemons(access, ask, Object.values(mainClasses));
-    const found = await Promise.all(daemons.map((daemon) => lookAt(access, ask, daemon)));
-    return {
-      members: found.flatMap((one) => one.members),
-      peers: found.flatMap((one) => one.peers),
-      problems: found.flatMap((one) => one.problems),
-    };
+    const daemons = await hadoopDaemons("hdfs", access, ask, Object.values(mainClasses));
+    return foundTogether(await Promise.all(daemons.map((daemon) => lookAt(access, ask, daemon))));
   },
 };
 
@@ -106,8 +103,12 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
     journalNodes: journalNodes.map(addressText).join(","),
     replication: Number(configuration.setting("dfs.replication") ?? hdfsSettings.replication.default),
     kerberos: configuration.setting("hadoop.security.authentication") === "kerberos",
+    ...failoverSettings(configuration, nameservice),
+    deadAfterMs: deadAfterMsIn(configuration),
     configurationDirectory: daemon.configurationDirectory,
     excludeFile: isListOfLines ? (configuration.setting("dfs.hosts.exclude") ?? "") : "",
+    nameDirectories: kind === "namenode" ? nameDirectoriesIn(configuration) : "",
+    tool: daemon.tool,
     account: process.account === "" ? "hdfs" : process.account,
     control: controlText(process.service),
     logFile: daemon.logFile,
@@ -132,6 +133,37 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
     peers: [...configuredPeers, ...told.peers].map((names) => ({ names })),
     problems: told.problems,
   };
+}
+
+function failoverSettings(
+  { setting }: HadoopConfiguration,
+  nameservice: string,
+): Pick<HdfsSite["settings"], "zooKeeperPort" | "zooKeepers" | "electionPath" | "fencingKeys"> {
+  const told = (name: string): string | null => setting(`${name}.${nameservice}`) ?? setting(name);
+  // `z1:2181,z2:2181/hadoop`: every path lies below the one that follows the servers.
+  const [, quorum = "", root = ""] = /^([^/]*)(.*?)\/?$/.exec(told("ha.zookeeper.quorum") ?? "") ?? [];
+  const servers = listOf(quorum).map((one) => addressIn(one, hdfsSettings.zooKeeperPort.default));
+  return {
+    zooKeeperPort: servers[0]?.port ?? hdfsSettings.zooKeeperPort.default,
+    zooKeepers: servers.map(addressText).join(","),
+    electionPath: `${root}${told("ha.zookeeper.parent-znode") ?? hdfsSettings.electionPath.default}`,
+    fencingKeys: setting(keyFilesSetting) ?? "",
+  };
+}
+
+/** Two of the NameNode's looks and ten heartbeats, whose time may have a unit: `3`, `3s`, `500ms`. */
+function deadAfterMsIn({ setting }: HadoopConfiguration): number {
+  const heartbeat = setting("dfs.heartbeat.interval") ?? "3";
+  const unitMs = heartbeat.endsWith("ms") ? 1 : heartbeat.endsWith("m") ? 60_000 : 1_000;
+  const lookMs = Number(setting("dfs.namenode.heartbeat.recheck-interval") ?? 300_000);
+  const deadAfterMs = 2 * lookMs + 10 * Number.parseInt(heartbeat, 10) * unitMs;
+  return Number.isFinite(deadAfterMs) ? deadAfterMs : hdfsSettings.deadAfterMs.default;
+}
+
+/** `file:///data/1/name,/data/2/name`; the transactions may have directories of their own. */
+function nameDirectoriesIn({ setting }: HadoopConfiguration): string {
+  const told = ["dfs.namenode.name.dir", "dfs.namenode.edits.dir"].flatMap((name) => listOf(setting(name) ?? ""));
+  return [...new Set(told.map((one) => one.replace(/^file:(?:\/\/)?/, "")))].join(",");
 }
 
 interface Told {

@@ -1,30 +1,37 @@
-import type { FindingCode, Subject } from "../../../contract/health";
 import { sentence } from "../../../contract/sentence";
-import type { Detection, HealthRule } from "../engine";
 import { unknownAmong } from "../shared/member-process";
-import { daemonRules, whereDaemonPartlyRead, whereNotFound } from "../shared/hadoop/health";
+import { whereDaemonPartlyRead, whereNotFound } from "../shared/hadoop/health";
 import { whoDiffersFromMost } from "../shared/member-rule";
-import type { ListedDataNode, NameNodeView } from "./name-node";
-import { whyUnfit } from "./probes";
-import { serviceNames, type DaemonKind } from "./settings";
+import { balancerRules } from "./health/balancers";
+import { handlersBusy } from "./health/handlers";
+import {
+  cluster,
+  each,
+  hung,
+  keepsRestarting,
+  names,
+  notRead,
+  ofDataNodes,
+  ofFileSystem,
+  type Rule,
+} from "./health/rules";
+import { takeoverRules } from "./health/takeover";
+import { notFound, strangeNameNodes } from "./not-found";
+import { serviceNames } from "./settings";
 import {
   activeAmong,
   activeOf,
-  daemonIn,
   dataNodeMember,
   fileSystemOf,
+  hasNoImage,
+  isEmptied,
   journalCount,
   journalQuorum,
   journalsGone,
   journalsWritten,
-  notFound,
   silentWatchMs,
-  strangeNameNodes,
-  unfenced,
-  whyNotReady,
-  type AnyDaemon,
-  type HdfsSnapshot,
 } from "./snapshot";
+import { isAutomatic } from "./takeover";
 
 const usedWatchRatio = 0.8;
 const usedDegradedRatio = 0.9;
@@ -35,69 +42,6 @@ const checkpointWatchMs = 2 * 3_600_000;
 /** A JournalNode is written to, and a DataNode taken, within two minutes after its start. */
 const startWatchMs = 5 * 60_000;
 
-type Rule = HealthRule<HdfsSnapshot>;
-
-const cluster: Subject = { kind: "cluster" };
-const names = (daemons: readonly AnyDaemon[]): string => daemons.map(({ member }) => member).join(", ");
-
-const { each, hung, notRead, keepsRestarting } = daemonRules<HdfsSnapshot, AnyDaemon>(
-  "hdfs",
-  ({ daemons }) => daemons,
-  ({ kind }) => serviceNames[kind],
-);
-
-/** A rule over what the active NameNode tells of the file system. */
-function ofFileSystem(
-  code: FindingCode,
-  level: NonNullable<Detection["level"]>,
-  see: (view: NameNodeView, takenAt: number) => Pick<Detection, "facts" | "level"> | null,
-  explains: readonly FindingCode[] = [],
-): Rule {
-  return {
-    code,
-    level,
-    explains,
-    find: (snapshot) => {
-      const active = activeOf(snapshot);
-      const view = fileSystemOf(snapshot);
-      if (active === null || view === null) return [];
-      const seen = see(view, active.answer.evidence.takenAt);
-      return seen === null ? [] : [{ subject: cluster, evidence: [active.answer.evidence.id], ...seen }];
-    },
-  };
-}
-
-/** A rule over each DataNode as the active NameNode knows it, whether this desktop reaches it or not. */
-function ofDataNodes(
-  code: FindingCode,
-  level: NonNullable<Detection["level"]>,
-  see: (node: ListedDataNode, isGone: boolean) => Detection["facts"] | null,
-): Rule {
-  return {
-    code,
-    level,
-    find: (snapshot) => {
-      const active = activeOf(snapshot);
-      return (fileSystemOf(snapshot)?.dataNodes ?? []).flatMap((node): readonly Detection[] => {
-        const member = dataNodeMember(snapshot, node);
-        const standing = member === null ? null : daemonIn(snapshot, member)?.standing.kind;
-        const facts = see(node, standing === "stopped" || standing === "hung");
-        if (facts === null || active === null) return [];
-        return [
-          {
-            subject:
-              member === null
-                ? { kind: "object", object: node.name, member: active.member }
-                : { kind: "member", member },
-            facts: { name: member ?? node.name, ...facts },
-            evidence: [active.answer.evidence.id],
-          },
-        ];
-      });
-    },
-  };
-}
-
 const inMaintenance = "In Maintenance";
 
 /** One that was emptied first, or put into maintenance, is switched off on purpose. */
@@ -105,18 +49,11 @@ function mayBeOff(state: string): boolean {
   return state === "Decommissioned" || state === inMaintenance;
 }
 
-/** What a stopped daemon means is another thing for each kind. */
-function stopped(code: FindingCode, kind: DaemonKind): Rule {
-  return each(code, "degraded", (daemon) =>
-    daemon.kind === kind && daemon.standing.kind === "stopped" ? { of: "liveness" } : null,
-  );
-}
-
 export const hdfsHealth: readonly Rule[] = [
   {
     code: "hdfs/NoActiveNameNode",
     level: "critical",
-    explains: ["hdfs/NameNodeStopped", "hdfs/StandbyNotReady"],
+    explains: ["hdfs/NameNodeStopped", "hdfs/NoImage", "hdfs/StandbyNotReady", "hdfs/NoZooKeeper"],
     find: (snapshot) => {
       const { nameNodes } = snapshot;
       if (activeAmong(snapshot).length > 0 || nameNodes.length === 0) return [];
@@ -182,7 +119,14 @@ export const hdfsHealth: readonly Rule[] = [
     blocks.missing === 0
       ? null
       : {
-          facts: { count: blocks.missing, files: corruptFiles.slice(0, 5).join(", "), fileCount: corruptFiles.length },
+          facts: {
+            count: blocks.missing,
+            files: corruptFiles
+              .slice(0, 5)
+              .map(({ path }) => path)
+              .join(", "),
+            fileCount: corruptFiles.length,
+          },
         },
   ),
   ofFileSystem("hdfs/LastReplicas", "degraded", ({ blocks }) =>
@@ -190,6 +134,9 @@ export const hdfsHealth: readonly Rule[] = [
   ),
   ofFileSystem("hdfs/BlocksUnderReplicated", "watch", ({ blocks }) =>
     blocks.lowRedundancy === 0 ? null : { facts: { count: blocks.lowRedundancy, total: blocks.total } },
+  ),
+  ofFileSystem("hdfs/BlocksMisplaced", "watch", ({ blocks: { misplaced } }) =>
+    misplaced === null || misplaced === 0 ? null : { facts: { count: misplaced } },
   ),
   ofFileSystem("hdfs/BlocksCorrupt", "degraded", ({ blocks }) =>
     blocks.corrupt === 0 ? null : { facts: { count: blocks.corrupt } },
@@ -216,8 +163,10 @@ export const hdfsHealth: readonly Rule[] = [
   ofDataNodes("hdfs/DataNodeDead", "degraded", ({ isDead, state, silentMs }, isGone) =>
     isDead && !isGone && !mayBeOff(state) ? { silentMs } : null,
   ),
-  ofDataNodes("hdfs/DataNodeSilent", "watch", ({ isDead, silentMs, state }, isGone) =>
-    !isDead && !isGone && silentMs >= silentWatchMs && !mayBeOff(state) ? { silentMs } : null,
+  ofDataNodes("hdfs/DataNodeSilent", "watch", ({ isDead, silentMs, state }, isGone, { site }) =>
+    !isDead && !isGone && silentMs >= silentWatchMs && !mayBeOff(state)
+      ? { silentMs, leftMs: Math.max(0, site.settings.deadAfterMs - silentMs) }
+      : null,
   ),
   ofDataNodes("hdfs/DataNodeInMaintenance", "watch", ({ state }) => (state === inMaintenance ? {} : null)),
   ofDataNodes("hdfs/DataNodeFull", "watch", ({ space, state }) => {
@@ -233,19 +182,35 @@ export const hdfsHealth: readonly Rule[] = [
   ofDataNodes("hdfs/VolumeFailed", "degraded", ({ failedVolumes }) =>
     failedVolumes > 0 ? { count: failedVolumes } : null,
   ),
-  stopped("hdfs/NameNodeStopped", "namenode"),
-  stopped("hdfs/FailoverControllerStopped", "zkfc"),
-  stopped("hdfs/JournalNodeStopped", "journalnode"),
+  each("hdfs/NoImage", "degraded", (daemon) =>
+    daemon.kind === "namenode" && hasNoImage(daemon) ? { of: "liveness" } : null,
+  ),
+  each("hdfs/NameNodeStopped", "degraded", (daemon, snapshot) => {
+    if (daemon.kind !== "namenode" || daemon.standing.kind !== "stopped" || hasNoImage(daemon)) return null;
+    const active = names(activeAmong(snapshot));
+    return { of: "liveness", facts: { active, serving: active === "" ? "hdfs/none-seen-active" : "hdfs/active-now" } };
+  }),
+  each("hdfs/FailoverControllerStopped", "degraded", ({ kind, standing }, snapshot) =>
+    // With automatic failover switched off it refuses to start.
+    kind === "zkfc" && standing.kind === "stopped" && isAutomatic(snapshot) !== false ? { of: "liveness" } : null,
+  ),
+  each("hdfs/JournalNodeStopped", "degraded", ({ kind, standing }) =>
+    kind === "journalnode" && standing.kind === "stopped" ? { of: "liveness" } : null,
+  ),
+  each("hdfs/JournalEmpty", "degraded", (daemon) => (daemon.kind === "journalnode" && isEmptied(daemon) ? {} : null)),
   each("hdfs/DataNodeStopped", "degraded", ({ kind, standing, member }, snapshot) => {
+    if (kind !== "datanode" || standing.kind !== "stopped") return null;
     const isMeant = fileSystemOf(snapshot)?.dataNodes.some(
       (one) => mayBeOff(one.state) && dataNodeMember(snapshot, one) === member,
     );
-    return kind === "datanode" && standing.kind === "stopped" && isMeant !== true ? { of: "liveness" } : null;
+    return isMeant === true ? null : { of: "liveness" };
   }),
   hung,
-  each("hdfs/StillStarting", "degraded", ({ standing, kind, liveness }) => {
+  each("hdfs/StillStarting", "degraded", (daemon) => {
+    const { standing, kind, liveness } = daemon;
     const ageMs = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.ageMs : null;
     if (standing.kind !== "starting" || ageMs === null) return null;
+    if (kind === "journalnode" && isEmptied(daemon)) return null;
     // It reads its whole image first, and until then cannot take over.
     if (kind === "namenode") return { facts: { ageMs }, level: "watch" };
     return ageMs < startWatchMs ? null : { facts: { ageMs } };
@@ -261,24 +226,9 @@ export const hdfsHealth: readonly Rule[] = [
     ({ nameNodes }) => nameNodes,
     ({ fencing, readiness }) => [fencing, readiness],
   ),
-  {
-    code: "hdfs/FencingCannotWork",
-    level: "degraded",
-    find: (snapshot) =>
-      snapshot.nameNodes.flatMap((nameNode) =>
-        unfenced(snapshot, nameNode).map((other) => ({
-          subject: { kind: "member", member: nameNode.member } as const,
-          facts: { member: nameNode.member, other: other.member, node: other.node },
-          evidence: [nameNode.fencing.evidence.id, other.fencing.evidence.id],
-        })),
-      ),
-  },
-  each("hdfs/StandbyNotReady", "degraded", (daemon, snapshot) => {
-    if (daemon.kind !== "namenode" || daemon.standing.kind !== "standby") return null;
-    const { readiness, health } = daemon;
-    const said = (readiness?.kind === "value" ? readiness.value.notReady : null) ?? whyUnfit(health);
-    return said === null || whyNotReady(snapshot, daemon).length === 0 ? null : { facts: { said } };
-  }),
+  handlersBusy,
+  ...takeoverRules,
+  ...balancerRules,
   each("hdfs/DirectoryFailed", "degraded", (daemon) => {
     const failed =
       daemon.kind === "namenode" && daemon.answer.kind === "value" ? daemon.answer.value.failedDirectories : [];

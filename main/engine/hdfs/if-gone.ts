@@ -2,15 +2,24 @@ import type { IfGone } from "../../../contract/tolerance";
 import { sentence } from "../../../contract/sentence";
 import { unknownAmong } from "../shared/member-process";
 import { successionIfGone } from "../shared/succession";
-import { activeOf, controllerOf, fileSystemOf, journalQuorum, journalsInSync, type HdfsSnapshot } from "./snapshot";
+import { storesOf } from "./fullness";
+import type { NameNodeView } from "./name-node";
+import {
+  activeOf,
+  controllerOf,
+  dataNodesAway,
+  fileSystemOf,
+  journalQuorum,
+  journalsInSync,
+  replicationOf,
+  type HdfsSnapshot,
+} from "./snapshot";
 import { fewestReplicas, takesOver } from "./tolerance";
 
 export function hdfsIfGone(snapshot: HdfsSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const active = activeOf(snapshot);
   const view = fileSystemOf(snapshot);
   if (active === null || view === null) return [];
-  const running = snapshot.dataNodes.filter(({ standing }) => standing.kind === "running").map(({ member }) => member);
-  const replicas = fewestReplicas(snapshot, view);
   const ofNameNodes = successionIfGone("hdfs", {
     leader: active.member,
     copies: snapshot.nameNodes.filter(({ standing }) => standing.kind === "standby").map(({ member }) => member),
@@ -23,12 +32,31 @@ export function hdfsIfGone(snapshot: HdfsSnapshot, ended: ReadonlySet<string>): 
     ...ofNameNodes,
     ...ofControllers(snapshot, ofNameNodes),
     ...ofJournals(snapshot, ended),
-    ...running.map((member): IfGone => {
-      const isCopied = replicas > endingWith(member, running, ended);
-      const outcome = sentence(isCopied ? "hdfs/gone.copied" : "hdfs/gone.last-replicas");
-      return { member, level: isCopied ? "ok" : "critical", outcome };
-    }),
+    ...ofDataNodes(snapshot, view, ended),
   ];
+}
+
+/** Its blocks get their replicas back only where a DataNode is left for each, with room. */
+function ofDataNodes(snapshot: HdfsSnapshot, view: NameNodeView, ended: ReadonlySet<string>): readonly IfGone[] {
+  const running = snapshot.dataNodes.filter(({ standing }) => standing.kind === "running").map(({ member }) => member);
+  const [replicas, replication] = [fewestReplicas(snapshot, view), replicationOf(snapshot)];
+  const endingWith = endingAmong(running, ended);
+  const away = new Set(dataNodesAway(snapshot));
+  const stores = new Map(storesOf(snapshot).flatMap((one) => (away.has(one.member) ? [] : [[one.member, one]])));
+  // Those that end with it have no room to give, and their own blocks want some.
+  const spareOf = (one: ReturnType<typeof storesOf>[number]): number =>
+    ended.has(one.member) ? -one.usedBytes : one.remainingBytes;
+  const roomBytes = [...stores.values()].reduce((sum, one) => sum + spareOf(one), 0);
+  return running.map((member): IfGone => {
+    if (replicas <= endingWith(member))
+      return { member, level: "critical", outcome: sentence("hdfs/gone.last-replicas") };
+    const own = stores.get(member);
+    if (own === undefined || own.blocks === 0) return { member, level: "ok", outcome: sentence("hdfs/gone.others") };
+    const byRoom = roomBytes - spareOf(own) < own.usedBytes ? "hdfs/gone.no-room" : "hdfs/gone.copied";
+    const code = stores.size - endingWith(member) < replication ? "hdfs/gone.no-host" : byRoom;
+    const outcome = sentence(code, { count: own.blocks, usedBytes: own.usedBytes });
+    return { member, level: code === "hdfs/gone.no-room" ? "watch" : "ok", outcome };
+  });
 }
 
 /** The other one takes the role from a NameNode without a failover controller as if that had ended; where nobody can, it goes on, with nobody behind it. */
@@ -47,14 +75,16 @@ function ofJournals(snapshot: HdfsSnapshot, ended: ReadonlySet<string>): readonl
   const journals = journalsInSync(snapshot).map(({ member }) => member);
   const needs = journalQuorum(snapshot);
   if (needs === null || journals.length < needs) return [];
+  const endingWith = endingAmong(journals, ended);
   return journals.map((member) => {
-    const isEnough = journals.length - endingWith(member, journals, ended) >= needs;
+    const isEnough = journals.length - endingWith(member) >= needs;
     const outcome = sentence(isEnough ? "hdfs/gone.others" : "hdfs/gone.journals");
     return { member, level: isEnough ? "ok" : "critical", outcome };
   });
 }
 
-/** How many of these would end, this one among them. */
-function endingWith(member: string, members: readonly string[], ended: ReadonlySet<string>): number {
-  return members.filter((one) => one === member || ended.has(one)).length;
+/** How many of these would end with one of them. */
+function endingAmong(members: readonly string[], ended: ReadonlySet<string>): (member: string) => number {
+  const others = members.filter((one) => ended.has(one)).length;
+  return (member) => others + (ended.has(member) ? 0 : 1);
 }

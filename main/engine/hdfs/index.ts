@@ -4,17 +4,28 @@ import { withSharedMessages } from "../shared/messages";
 import { hdfsBalance } from "./balance";
 import { hdfsConsistency } from "./consistency";
 import { hdfsDiscovery } from "./discovery";
+import { hdfsDrawing } from "./drawing";
 import { hdfsHealth } from "./health";
 import { hdfsLogs } from "./logs";
 import { hdfsMembers } from "./members";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { hdfsProbes } from "./probes";
+import { ticketsFirst } from "./recovery/admin";
+import { startBalancer, stopBalancer } from "./recovery/balancer";
+import { bootstrapStandby } from "./recovery/bootstrap";
+import { forceActive, makeActive } from "./recovery/by-hand";
+import { checkFiles } from "./recovery/check-files";
 import { hdfsJudges } from "./recovery/conditions";
 import { emptyDataNode, returnDataNode } from "./recovery/decommission";
+import { startDiskBalancer, stopDiskBalancer } from "./recovery/disk-balancer";
 import { failover } from "./recovery/failover";
+import { renewJournal, rollEdits } from "./recovery/journals";
+import { refreshNodes } from "./recovery/refresh-nodes";
 import { restartDaemon } from "./recovery/restart";
+import { restartDataNodes, rollingRestart } from "./recovery/rolling-restart";
 import { leaveSafeMode } from "./recovery/safe-mode";
+import { saveNamespace } from "./recovery/save-namespace";
 import { hdfsSettings } from "./settings";
 import { snapshotHdfs } from "./snapshot";
 import { hdfsIfGone } from "./if-gone";
@@ -29,12 +40,33 @@ export const hdfs = defineEngine({
   probes: hdfsProbes,
   snapshot: snapshotHdfs,
   members: hdfsMembers,
+  drawing: hdfsDrawing,
   health: hdfsHealth,
   balance: hdfsBalance,
   consistency: hdfsConsistency,
   tolerance: hdfsTolerance,
   ifGone: hdfsIfGone,
   logs: hdfsLogs,
-  recoveries: [restartDaemon, failover, leaveSafeMode, emptyDataNode, returnDataNode],
+  recoveries: [
+    restartDaemon,
+    restartDataNodes,
+    rollingRestart,
+    failover,
+    makeActive,
+    forceActive,
+    leaveSafeMode,
+    saveNamespace,
+    rollEdits,
+    bootstrapStandby,
+    renewJournal,
+    emptyDataNode,
+    returnDataNode,
+    refreshNodes,
+    startBalancer,
+    stopBalancer,
+    startDiskBalancer,
+    stopDiskBalancer,
+    checkFiles,
+  ].map(ticketsFirst),
   judge: checkBy(hdfsJudges),
 });

@@ -20,8 +20,15 @@ export const hdfsLogs: EngineLogs<typeof hdfsSettings> = {
     },
     { code: "hdfs/log.volume-failed", level: "degraded", pattern: /Removing (?:failed )?volumes?\b|failed volumes?:/i },
     {
+      code: "hdfs/log.unwell",
+      level: "watch",
+      pattern: /Local service .* entered state: SERVICE_(?:NOT_RESPONDING|UNHEALTHY)/,
+    },
+    { code: "hdfs/log.taking-over", level: "watch", pattern: /Should fence: NameNode/ },
+    {
       code: "hdfs/log.became-active",
       level: "watch",
+      noticesLoss: true,
       pattern: /Successfully transitioned NameNode .* to active state/,
     },
     {
@@ -32,6 +39,7 @@ export const hdfsLogs: EngineLogs<typeof hdfsSettings> = {
     {
       code: "hdfs/log.fenced",
       level: "watch",
+      noticesLoss: true,
       pattern: /Fencing successful by method/,
     },
     {

@@ -1,33 +1,58 @@
-import type { Unit } from "../../../contract/figure";
+import type { Figure, Unit } from "../../../contract/figure";
 import type { NamedFigure } from "../../../contract/health";
-import { sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/sentence";
 import type { EngineMember } from "../engine";
-import { figureOf, known, nothing } from "../shared/figure-of";
+import { figureOf, known, nothing, type NothingOfTheKind } from "../shared/figure-of";
+import { callFigures } from "../shared/hadoop/call-figures";
 import { daemonRole } from "../shared/hadoop/standing";
+import { notableRise } from "../shared/notable-rise";
+import { isKeyListed, usesSsh, type Fencing } from "./fencing";
+import { pointsOff, volumesOf } from "./fullness";
 import type { NameNodeView } from "./name-node";
 import { serviceNames } from "./settings";
-import type { AnyDaemon, DataNode, HdfsSnapshot, JournalNode, NameNode } from "./snapshot";
+import {
+  activeOf,
+  dataNodeMember,
+  type AnyDaemon,
+  type DataNode,
+  type HdfsSnapshot,
+  type JournalNode,
+  type NameNode,
+} from "./snapshot";
 
 type Shown = string | number | boolean;
 
 /** One entry a daemon; each kind has figures of its own. */
-export function hdfsMembers({ daemons }: HdfsSnapshot): readonly EngineMember[] {
+export function hdfsMembers(snapshot: HdfsSnapshot): readonly EngineMember[] {
+  const { daemons, nameNodes } = snapshot;
+  const emptied = emptiedRoles(snapshot);
   return daemons.map((daemon) => ({
     member: daemon.member,
     node: daemon.node,
-    role: daemonRole("hdfs", daemon),
-    figures: figuresOf(daemon),
+    role: (daemon.standing.kind === "running" ? emptied.get(daemon.member) : null) ?? daemonRole("hdfs", daemon),
+    figures: figuresOf(daemon, nameNodes),
   }));
 }
 
-function figuresOf(daemon: AnyDaemon): readonly NamedFigure[] {
+/** A DataNode does not know that it may be switched off, and keeps its blocks: the active NameNode alone tells. */
+function emptiedRoles(snapshot: HdfsSnapshot): ReadonlyMap<string | null, Figure> {
+  const answer = activeOf(snapshot)?.answer;
+  if (answer?.kind !== "value") return new Map();
+  return new Map(
+    answer.value.dataNodes
+      .filter(({ state }) => state === "Decommissioned")
+      .map((one) => [dataNodeMember(snapshot, one), known("hdfs/role.emptied", "text", answer.evidence.id)]),
+  );
+}
+
+function figuresOf(daemon: AnyDaemon, nameNodes: readonly NameNode[]): readonly NamedFigure[] {
   const service: NamedFigure = {
     name: "hdfs/figure.service",
     figure: known(serviceNames[daemon.kind], "text", daemon.liveness.evidence.id),
   };
   switch (daemon.kind) {
     case "namenode":
-      return [service, ...nameNodeFigures(daemon)];
+      return [service, ...nameNodeFigures(daemon, nameNodes)];
     case "zkfc":
       return [service];
     case "journalnode":
@@ -37,8 +62,9 @@ function figuresOf(daemon: AnyDaemon): readonly NamedFigure[] {
   }
 }
 
-function nameNodeFigures({ answer, fencing }: NameNode): readonly NamedFigure[] {
-  const said = (name: string, unit: Unit, pick: (view: NameNodeView) => Shown): NamedFigure => ({
+function nameNodeFigures(nameNode: NameNode, all: readonly NameNode[]): readonly NamedFigure[] {
+  const { answer, fencing } = nameNode;
+  const said = (name: string, unit: Unit, pick: (view: NameNodeView) => Shown | Sentence): NamedFigure => ({
     name: `hdfs/figure.${name}`,
     figure: figureOf(answer, unit, pick),
   });
@@ -46,18 +72,18 @@ function nameNodeFigures({ answer, fencing }: NameNode): readonly NamedFigure[] 
     said("transaction", "count", ({ transaction }) => transaction),
     said("files", "count", ({ files }) => files),
     said("blocks", "count", ({ blocks }) => blocks.total),
+    said("misplaced", "count", ({ blocks }) => blocks.misplaced ?? sentence("hdfs/misplaced-uncounted")),
     {
       name: "hdfs/figure.used",
+      fillsUp: true,
       figure: figureOf(answer, "ratio", ({ capacity: { totalBytes, usedBytes } }) =>
         totalBytes === 0 ? nothing(sentence("hdfs/no-data-nodes")) : usedBytes / totalBytes,
       ),
     },
     said("safeMode", "flag", ({ safeMode }) => safeMode !== ""),
     said("heap", "ratio", ({ heap }) => heap.usedBytes / heap.maxBytes),
-    said("waiting", "count", ({ calls }) => calls.waiting),
-    said("queueTime", "duration", ({ calls }) => calls.queueMs),
-    said("callTime", "duration", ({ calls }) => calls.takesMs),
-    said("connections", "count", ({ calls }) => calls.connections),
+    ...callFigures("hdfs", answer),
+    said("handlersUsed", "ratio", (view) => handlersUsed(nameNode, view)),
     said("checkpointAt", "instant", ({ checkpointAt }) => checkpointAt),
     said("startedAt", "instant", ({ startedAt }) => startedAt),
     {
@@ -66,8 +92,30 @@ function nameNodeFigures({ answer, fencing }: NameNode): readonly NamedFigure[] 
         methods.length === 0 ? nothing(sentence("hdfs/no-fencing")) : methods.join(", "),
       ),
     },
+    {
+      name: "hdfs/figure.fencingKey",
+      figure: figureOf(fencing, "flag", (own) =>
+        keyListed(
+          own,
+          all.filter((other) => other !== nameNode),
+        ),
+      ),
+    },
     said("version", "text", ({ version }) => version),
   ];
+}
+
+function handlersUsed({ fencing, site }: NameNode, { ports }: NameNodeView): number | Sentence {
+  if (fencing.kind !== "value") return fencing.reason;
+  const { handlers } = fencing.value;
+  const handled = ports.find(({ port }) => port === site.settings.port)?.handled ?? null;
+  return handled === null || handlers === null ? sentence("probe/not-told") : handled / handlers;
+}
+
+function keyListed(own: Fencing, others: readonly NameNode[]): boolean | Sentence | NothingOfTheKind {
+  if (!usesSsh(own) || others.length === 0) return nothing(sentence("hdfs/no-sshfence"));
+  const told = others.map((other) => isKeyListed(own, other));
+  return told.includes(false) ? false : (told.find((one) => one !== true) ?? true);
 }
 
 function journalFigures({ answer }: JournalNode): readonly NamedFigure[] {
@@ -75,12 +123,17 @@ function journalFigures({ answer }: JournalNode): readonly NamedFigure[] {
     { name: "hdfs/figure.transaction", figure: figureOf(answer, "count", ({ transaction }) => transaction) },
     { name: "hdfs/figure.lag", figure: figureOf(answer, "count", ({ lag }) => lag) },
     { name: "hdfs/figure.epoch", figure: figureOf(answer, "count", ({ epoch }) => epoch) },
-    { name: "hdfs/figure.sync", figure: figureOf(answer, "duration", ({ syncMs }) => syncMs) },
+    {
+      name: "hdfs/figure.sync",
+      notableRise: notableRise.writeMs,
+      figure: figureOf(answer, "duration", ({ syncMs }) => syncMs),
+    },
     { name: "hdfs/figure.version", figure: figureOf(answer, "text", ({ version }) => version) },
   ];
 }
 
-function dataNodeFigures({ answer }: DataNode): readonly NamedFigure[] {
+function dataNodeFigures(dataNode: DataNode): readonly NamedFigure[] {
+  const { answer } = dataNode;
   const sum = (values: readonly number[]): number => values.reduce((one, other) => one + other, 0);
   return [
     {
@@ -91,6 +144,7 @@ function dataNodeFigures({ answer }: DataNode): readonly NamedFigure[] {
       name: "hdfs/figure.free",
       figure: figureOf(answer, "bytes", ({ volumes }) => sum(volumes.map(({ freeBytes }) => freeBytes))),
     },
+    { name: "hdfs/figure.volumesOff", figure: figureOf(answer, "ratio", () => pointsOff(volumesOf(dataNode)) / 100) },
     { name: "hdfs/figure.failedVolumes", figure: figureOf(answer, "count", (view) => view.failedVolumes.length) },
     { name: "hdfs/figure.transfers", figure: figureOf(answer, "count", ({ transfers }) => transfers) },
     { name: "hdfs/figure.version", figure: figureOf(answer, "text", ({ version }) => version) },

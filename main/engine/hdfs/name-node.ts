@@ -8,6 +8,8 @@ export interface NameNodeView extends Load {
   /** `active`, `standby`, `observer` or `initializing`. */
   readonly state: string;
   readonly clusterId: string;
+  /** As every DataNode names the directory of this file system, `BP-1671916698-127.0.0.1-1798029659402`. */
+  readonly blockPoolId: string;
   readonly version: string;
   /** What it says of its safe mode; empty where it is in none. */
   readonly safeMode: string;
@@ -17,24 +19,44 @@ export interface NameNodeView extends Load {
   readonly checkpointAt: number;
   /** The last transaction it wrote, or took over from the JournalNodes. */
   readonly transaction: number;
+  /** Of a standby, since it last took some over. */
+  readonly sinceFollowedMs: number;
   /** JournalNodes that take what it writes now; one that was away is written to again from the next segment on. */
   readonly writtenJournals: number;
+  /** How often an administrator has had it begin a new segment; the standby asks by another call. */
+  readonly rollsAsked: number;
+  /** Each has handlers and a queue of its own. */
+  readonly ports: readonly RpcPort[];
   readonly files: number;
   readonly blocks: {
     readonly total: number;
     readonly missing: number;
+    /** What it waits for in the safe mode after its start; until that ends it counts none as missing. */
+    readonly unreported: number;
     readonly corrupt: number;
     /** Fewer replicas than they should have. */
     readonly lowRedundancy: number;
     /** One replica left, or none beside those on DataNodes that are being emptied. */
     readonly lastReplica: number;
+    /** Enough replicas in too few racks; null where they are only counted among those with too few (3.4.3). */
+    readonly misplaced: number | null;
   };
-  /** Paths of files with blocks of which no good replica is left; the first hundred. */
-  readonly corruptFiles: readonly string[];
+  /** Files with blocks of which no good replica is left; of the first hundred such blocks. */
+  readonly corruptFiles: readonly { readonly path: string; readonly blocks: number }[];
   readonly capacity: { readonly totalBytes: number; readonly usedBytes: number; readonly remainingBytes: number };
   readonly dataNodes: readonly ListedDataNode[];
+  /** Volumes whose blocks were not reported since it became active. */
+  readonly staleStorages: number;
   /** Directories of its own that it can no longer write to. */
   readonly failedDirectories: readonly string[];
+}
+
+interface RpcPort {
+  readonly port: number;
+  readonly waiting: number;
+  /** Handlers at work; null before 3.3.5. */
+  readonly handled: number | null;
+  readonly queueMs: number;
 }
 
 /** A DataNode as a NameNode knows it. */
@@ -71,12 +93,13 @@ export function parseNameNode(text: string): NameNodeView {
   const { bean, beansLike } = beans;
   const [info, system, status] = [bean("NameNodeInfo"), bean("FSNamesystem"), bean("NameNodeStatus")];
   const load = loadIn(beans);
-  if (info === null || system === null || status === null || load === null)
+  if (info === null || system === null || status === null || load === null || load.calls === null)
     throw new NotThere(sentence("hdfs/starting", { done: bean("StartupProgress")?.number("PercentComplete") ?? 0 }));
   const inner = (name: string): JsonObject => parseJsonObject(`${what}: ${name}`, info.text(name));
   return {
     state: status.text("State"),
     clusterId: info.text("ClusterId"),
+    blockPoolId: info.text("BlockPoolId"),
     version: info.text("SoftwareVersion"),
     safeMode: info.text("Safemode"),
     isUpgradeOpen: info.has("UpgradeFinalized") && !info.flag("UpgradeFinalized"),
@@ -86,15 +109,15 @@ export function parseNameNode(text: string): NameNodeView {
     writtenJournals: beansLike("IPCLoggerChannel-").filter(
       (one) => one.textOrNull("tag.IsOutOfSync") === "false" && one.countOrZero("LagTimeMillis") < mostJournalLagMs,
     ).length,
+    sinceFollowedMs: system.count("MillisSinceLastLoadedEdits"),
+    rollsAsked: beansLike("RpcDetailedActivityForPort").reduce(
+      (sum, one) => sum + one.countOrZero("RollEditsNumOps"),
+      0,
+    ),
+    ports: beansLike("RpcActivityForPort").map(portIn),
     files: system.count("FilesTotal"),
-    blocks: {
-      total: system.count("BlocksTotal"),
-      missing: system.count("MissingBlocks"),
-      corrupt: system.count("CorruptBlocks"),
-      lowRedundancy: system.count("UnderReplicatedBlocks"),
-      lastReplica: system.countOrZero("HighestPriorityLowRedundancyReplicatedBlocks"),
-    },
-    corruptFiles: parseJsonObject(what, `{"files":${info.text("CorruptFiles")}}`).texts("files"),
+    blocks: blocksIn(info, system, bean("ReplicatedBlocksState")),
+    corruptFiles: filesIn(info.text("CorruptFiles")),
     capacity: {
       totalBytes: system.count("CapacityTotal"),
       usedBytes: system.count("CapacityUsed"),
@@ -104,9 +127,41 @@ export function parseNameNode(text: string): NameNodeView {
       ...listed(inner("LiveNodes"), false, inner("DecomNodes")),
       ...listed(inner("DeadNodes"), true, inner("DecomNodes")),
     ],
+    staleStorages: system.countOrZero("NumStaleStorages"),
     failedDirectories: inner("NameDirStatuses").object("failed").names(),
     ...load,
   };
+}
+
+function blocksIn(info: JsonObject, system: JsonObject, replicated: JsonObject | null): NameNodeView["blocks"] {
+  return {
+    total: system.count("BlocksTotal"),
+    missing: system.count("MissingBlocks"),
+    unreported: Number(/needs additional (\d{1,15}) blocks/.exec(info.text("Safemode"))?.[1] ?? 0),
+    corrupt: system.count("CorruptBlocks"),
+    lowRedundancy: system.count("UnderReplicatedBlocks"),
+    lastReplica: system.countOrZero("HighestPriorityLowRedundancyReplicatedBlocks"),
+    misplaced: replicated?.has("BadlyDistributedBlocks") === true ? replicated.count("BadlyDistributedBlocks") : null,
+  };
+}
+
+function portIn(bean: JsonObject): RpcPort {
+  return {
+    port: bean.count("tag.port"),
+    waiting: bean.count("CallQueueLength"),
+    handled: bean.has("NumInProcessHandler") ? bean.count("NumInProcessHandler") : null,
+    queueMs: bean.number("RpcQueueTimeAvgTime"),
+  };
+}
+
+/** One entry a block, in 3.4 with its file's number of replicas: `["blk_1073741832\t1\t/reports/march"]`. */
+function filesIn(text: string): NameNodeView["corruptFiles"] {
+  const counts = new Map<string, number>();
+  for (const entry of parseJsonObject(what, `{"blocks":${text}}`).texts("blocks")) {
+    const path = entry.replace(/^blk_[^/]*/, "");
+    counts.set(path, (counts.get(path) ?? 0) + 1);
+  }
+  return [...counts].map(([path, blocks]) => ({ path, blocks }));
 }
 
 /**

@@ -2,12 +2,19 @@ import { sentence } from "../../../contract/sentence";
 import { parseHttpAnswer } from "../../probe/parse/http-answer";
 import { parseJsonObject } from "../../probe/parse/json";
 import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
-import { beansCall, parseBeans } from "../shared/hadoop/beans";
+import { beansCall } from "../shared/hadoop/beans";
+import { listOf } from "../shared/hadoop/configuration";
+import { connectionsProbe } from "../shared/hadoop/connections";
 import { excludeFileProbe } from "../shared/hadoop/exclude-file";
 import { keeperProbe, type Keeper } from "../shared/keeper";
 import { activityProbe, type Activity } from "../shared/process-activity";
 import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { quote } from "../../ssh/quote";
+import { balancerProbe } from "./balancer-process";
+import { parseDataNode, type DataNodeView } from "./data-node";
+import { electionProbes } from "./election";
 import { fencingProbe, type Fencing } from "./fencing";
+import { parseJournal, type JournalView } from "./journal-node";
 import { parseNameNode, type NameNodeView } from "./name-node";
 import { kindOf, mainClasses, rpcLogin, webLogin, type HdfsSite } from "./settings";
 
@@ -52,76 +59,32 @@ export function parseController(text: string): true {
   throw new ParseError("what the failover controller answers", text);
 }
 
-/** One JournalNode's own journal of this cluster. */
-export interface JournalView {
-  readonly clusterId: string;
-  readonly version: string;
-  readonly transaction: number;
-  /** Transactions that the writer had written elsewhere when it last wrote here. */
-  readonly lag: number;
-  /** The epoch it has promised to the newest writer; who comes with an older one is refused. */
-  readonly epoch: number;
-  readonly syncMs: number;
+/** Whether a NameNode has an image of the file system to start from; it matters where it is stopped. */
+function imageProbe({ settings }: HdfsSite): Probe<boolean> {
+  const script = `for directory in ${quote(listOf(settings.nameDirectories))}; do
+ if [ -e "$directory/current/VERSION" ]; then echo image
+ elif [ -x "$directory" ] || [ ! -e "$directory" ] && [ -x "\${directory%/*}" ]; then echo empty; else echo closed; fi
+done`;
+  return { ask: { kind: "read", script }, parse: parseImage, everyMs: 10_000 };
 }
 
-export function parseJournal(nameservice: string): (text: string) => JournalView {
-  return (text) => {
-    const { bean } = parseBeans("what the JournalNode tells", text);
-    const [journal, info] = [bean(`Journal-${nameservice}`), bean("JournalNodeInfo")];
-    if (journal === null || info === null) throw new NotThere(sentence("hdfs/no-journal", { nameservice }));
-    return {
-      clusterId: info.texts("ClusterIds")[0] ?? "",
-      version: info.text("Version").split(",")[0] ?? "",
-      transaction: journal.count("LastWrittenTxId"),
-      lag: journal.count("CurrentLagTxns"),
-      epoch: journal.count("LastPromisedEpoch"),
-      syncMs: journal.number("Syncs60s99thPercentileLatencyMicros") / 1000,
-    };
-  };
+/** One line a directory: `image`, `empty` or, where this login may not look into it, `closed`. */
+export function parseImage(text: string): boolean {
+  const told = text.trim().split("\n");
+  if (told.includes("image")) return true;
+  if (told.includes("closed")) throw new NotThere(sentence("hdfs/name-directory-closed"));
+  if (told.every((one) => one === "empty")) return false;
+  throw new ParseError("what the NameNode's directories hold", text);
 }
 
-/** A DataNode as it tells itself. */
-export interface DataNodeView {
-  readonly clusterId: string;
-  readonly version: string;
-  /** As the NameNodes list it, `n1:9866`. */
-  readonly name: string;
-  readonly transfers: number;
-  readonly failedVolumes: readonly string[];
-  readonly volumes: readonly { readonly directory: string; readonly usedBytes: number; readonly freeBytes: number }[];
-  /** What each NameNode answers to its heartbeats. */
-  readonly nameNodes: readonly {
-    /** `n1:8020` */
-    readonly address: string;
-    readonly state: string;
-    /** Since its last answer. */
-    readonly silentMs: number;
-  }[];
-}
+export const dataNodeProtocol = "org.apache.hadoop.hdfs.protocol.ClientDatanodeProtocol";
 
-export function parseDataNode(text: string): DataNodeView {
-  const what = "what the DataNode tells";
-  const { bean, beanLike } = parseBeans(what, text);
-  const [info, disks] = [bean("DataNodeInfo"), beanLike("FSDatasetState-")];
-  if (info === null || disks === null) throw new NotThere(sentence("hdfs/not-registered"));
-  const volumes = parseJsonObject(what, info.text("VolumeInfo"));
-  const actors = parseJsonObject(what, `{"actors":${info.text("BPServiceActorInfo")}}`).objects("actors");
+/** `{"1":104857600}` */
+function bandwidthProbe(site: HdfsSite): Probe<number> {
   return {
-    clusterId: info.text("ClusterId"),
-    version: info.text("SoftwareVersion"),
-    name: `${info.text("DatanodeHostname")}:${info.text("DataPort")}`,
-    transfers: info.count("XceiverCount"),
-    failedVolumes: disks.texts("FailedStorageLocations"),
-    volumes: volumes.names().map((directory) => ({
-      directory,
-      usedBytes: volumes.object(directory).count("usedSpace"),
-      freeBytes: volumes.object(directory).count("freeSpace"),
-    })),
-    nameNodes: actors.map((actor) => ({
-      address: actor.text("NamenodeAddress"),
-      state: actor.textOrNull("NamenodeHaState") ?? "",
-      silentMs: actor.count("LastHeartbeatResponseTime") * 1000,
-    })),
+    ask: { kind: "hadoop", login: rpcLogin(site), protocol: dataNodeProtocol, method: "getBalancerBandwidth" },
+    parse: (text) => parseJsonObject("the balancer's bandwidth", text).count("1"),
+    asked: "for-recoveries",
   };
 }
 
@@ -136,7 +99,14 @@ export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly keeper?: Probe<Keeper>;
   readonly excluded?: Probe<readonly string[]>;
   readonly controller?: Probe<true>;
+  /** Addresses of ZooKeeper's servers that its host is connected to; it tells nobody whether it has a session. */
+  readonly zooKeepers?: Probe<readonly string[]>;
   readonly fencing?: Probe<Fencing>;
+  readonly image?: Probe<boolean>;
+  /** Hadoop's balancer on the host of a NameNode. */
+  readonly balancer?: Probe<Liveness>;
+  /** Bytes a second that a DataNode spends on it at most. */
+  readonly bandwidth?: Probe<number>;
   readonly journal?: Probe<JournalView>;
   readonly dataNode?: Probe<DataNodeView>;
 }
@@ -172,6 +142,8 @@ export function hdfsProbes(site: HdfsSite): HdfsProbes {
           excluded: { ...excludeFileProbe("hdfs", site.settings.excludeFile), asked: "for-recoveries" as const },
         }),
         fencing: fencingProbe(site),
+        balancer: balancerProbe,
+        ...(site.settings.nameDirectories !== "" && { image: imageProbe(site) }),
       };
     case "zkfc":
       return {
@@ -181,11 +153,17 @@ export function hdfsProbes(site: HdfsSite): HdfsProbes {
           parse: parseController,
           deadlineMs: 5_000,
         },
+        zooKeepers: connectionsProbe("hdfs", site.settings.zooKeeperPort),
+        ...electionProbes(site),
       };
     case "journalnode":
       return { ...shared, journal: beans(parseJournal(site.settings.nameservice)) };
     case "datanode":
-      return { ...shared, dataNode: beans(parseDataNode) };
+      return {
+        ...shared,
+        dataNode: beans(parseDataNode),
+        ...(!site.settings.kerberos && { bandwidth: bandwidthProbe(site) }),
+      };
   }
 }
 

@@ -41,9 +41,23 @@ export const hdfsSettings = {
   replication: { kind: "number", default: 3 },
   /** The cluster wants Kerberos tickets. */
   kerberos: { kind: "flag", default: false },
+  /** Of ZooKeeper, which failover controllers are connected to. */
+  zooKeeperPort: { kind: "number", default: 2181 },
+  /** Its servers, as `z1:2181,z2:2181,z3:2181`; empty where they are not to be asked. */
+  zooKeepers: { kind: "text", default: "" },
+  /** The znode below which the failover controllers elect. */
+  electionPath: { kind: "text", default: "/hadoop-ha" },
+  /** The files with which `sshfence` logs in. */
+  fencingKeys: { kind: "text", default: "" },
+  /** A DataNode that was silent for so long is declared dead. */
+  deadAfterMs: { kind: "number", default: 630_000 },
   configurationDirectory: { kind: "text", default: "" },
   /** Where the DataNodes stand that are to be emptied; empty where none is configured, or it is no list of lines. */
   excludeFile: { kind: "text", default: "" },
+  /** Of a NameNode, where it keeps the names of all files, as `/data/1/name,/data/2/name`. */
+  nameDirectories: { kind: "text", default: "" },
+  /** The command line of HDFS, as `/usr/bin/hdfs`. */
+  tool: { kind: "text", default: "" },
   account: { kind: "text", default: "hdfs" },
   /** What starts and stops it, such as `systemd:hadoop-hdfs-namenode.service`. */
   control: { kind: "text", default: "" },

@@ -3,11 +3,14 @@ import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import type { Keeper } from "../shared/keeper";
 import { daemonStanding, stateIn, type Daemon as AnyHadoopDaemon } from "../shared/hadoop/standing";
-import { keepsRestarting } from "../shared/process-liveness";
+import { keepsRestarting, type Liveness } from "../shared/process-liveness";
 import { toldByMost } from "../shared/told-by-most";
-import { cannotFence, type Fencing } from "./fencing";
+import type { DataNodeView } from "./data-node";
+import { electionServers, type ElectionServer } from "./election";
+import type { Fencing } from "./fencing";
+import type { JournalView } from "./journal-node";
 import type { ListedDataNode, NameNodeView } from "./name-node";
-import { whyUnfit, type DataNodeView, type HdfsProbes, type JournalView, type Readiness } from "./probes";
+import { whyUnfit, type HdfsProbes, type Readiness } from "./probes";
 import { kindOf, type DaemonKind, type HdfsSite, type hdfsSettings } from "./settings";
 
 type Daemon = AnyHadoopDaemon<HdfsSite>;
@@ -22,9 +25,17 @@ export interface NameNode extends Daemon {
   /** Names in the file with the DataNodes to be emptied; null where none is configured. */
   readonly excluded: Reading<readonly string[]> | null;
   readonly fencing: Reading<Fencing>;
+  /** Whether it has an image of the file system; null where its directories are not known. */
+  readonly image: Reading<boolean> | null;
+  readonly balancer: Reading<Liveness>;
 }
 export interface Controller extends Daemon {
   readonly kind: "zkfc";
+  /** Servers of ZooKeeper that its host is connected to. */
+  readonly zooKeepers: Reading<readonly string[]> | null;
+  /** The same at the look before. */
+  readonly zooKeepersBefore: Reading<readonly string[]> | null;
+  readonly servers: readonly ElectionServer[];
 }
 export interface JournalNode extends Daemon {
   readonly kind: "journalnode";
@@ -33,12 +44,18 @@ export interface JournalNode extends Daemon {
 export interface DataNode extends Daemon {
   readonly kind: "datanode";
   readonly answer: Reading<DataNodeView>;
+  /** Null where it takes a ticket to ask. */
+  readonly bandwidth: Reading<number> | null;
 }
 export type AnyDaemon = NameNode | Controller | JournalNode | DataNode;
 
 export interface HdfsSnapshot {
   /** In the order of the inventory. */
   readonly daemons: readonly AnyDaemon[];
+  /** A large cluster has thousands, and each is looked up by many rules. */
+  readonly byMember: ReadonlyMap<string, AnyDaemon>;
+  /** DataNodes by the names that the NameNodes list them by. */
+  readonly byListedName: ReadonlyMap<string, string>;
   readonly nameNodes: readonly NameNode[];
   readonly controllers: readonly Controller[];
   readonly journalNodes: readonly JournalNode[];
@@ -51,30 +68,28 @@ export function snapshotHdfs(members: readonly Readings[]): HdfsSnapshot {
   const daemons = members.map((one) => daemonOf(one, members));
   const of = <K extends DaemonKind>(kind: K): readonly Extract<AnyDaemon, { kind: K }>[] =>
     daemons.filter((one): one is Extract<AnyDaemon, { kind: K }> => one.kind === kind);
+  const dataNodes = of("datanode");
   return {
     daemons,
+    byMember: new Map(daemons.map((one) => [one.member, one])),
+    byListedName: new Map(
+      dataNodes.map(({ answer, site, member }) => [
+        answer.kind === "value" ? answer.value.name : site.settings.name,
+        member,
+      ]),
+    ),
     nameNodes: of("namenode"),
     controllers: of("zkfc"),
     journalNodes: of("journalnode"),
-    dataNodes: of("datanode"),
+    dataNodes,
   };
 }
 
 function daemonOf(read: Readings, all: readonly Readings[]): AnyDaemon {
   const { site, reachability, readings, previous } = read;
-  const {
-    nameNode,
-    readiness = null,
-    health = null,
-    excluded = null,
-    keeper,
-    fencing,
-    controller,
-    journal,
-    dataNode,
-    liveness,
-    activity,
-  } = readings;
+  const { nameNode, controller, journal, dataNode, liveness, activity, keeper, fencing, balancer } = readings;
+  const { readiness = null, health = null, excluded = null, image = null } = readings;
+  const { zooKeepers = null, bandwidth = null } = readings;
   const answer = nameNode ?? controller ?? journal ?? dataNode ?? liveness;
   const state = stateIn(answer) ?? (readiness?.kind === "value" ? readiness.value.state : null);
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: receiversOf(read, all) };
@@ -87,11 +102,29 @@ function daemonOf(read: Readings, all: readonly Readings[]): AnyDaemon {
     liveness,
     keepsRestarting: keepsRestarting(previous?.liveness, liveness),
   };
-  if (nameNode !== undefined && keeper !== undefined && fencing !== undefined)
-    return { ...daemon, kind: "namenode", answer: nameNode, readiness, health, excluded, keeper, fencing };
+  if (nameNode !== undefined && keeper !== undefined && fencing !== undefined && balancer !== undefined)
+    return {
+      ...daemon,
+      kind: "namenode",
+      answer: nameNode,
+      readiness,
+      health,
+      excluded,
+      keeper,
+      fencing,
+      image,
+      balancer,
+    };
   if (journal !== undefined) return { ...daemon, kind: "journalnode", answer: journal };
-  if (dataNode !== undefined) return { ...daemon, kind: "datanode", answer: dataNode };
-  return { ...daemon, kind: "zkfc", answer };
+  if (dataNode !== undefined) return { ...daemon, kind: "datanode", answer: dataNode, bandwidth };
+  return {
+    ...daemon,
+    kind: "zkfc",
+    answer,
+    zooKeepers,
+    zooKeepersBefore: previous?.zooKeepers ?? null,
+    servers: electionServers(site, readings),
+  };
 }
 
 /** DataNodes that a NameNode has answered since the look before, by their own count of seconds. */
@@ -109,12 +142,17 @@ function receiversOf({ site, previous }: Readings, all: readonly Readings[]): re
   });
 }
 
-export function daemonIn({ daemons }: HdfsSnapshot, member: string): AnyDaemon | null {
-  return daemons.find((one) => one.member === member) ?? null;
+export function daemonIn({ byMember }: HdfsSnapshot, member: string): AnyDaemon | null {
+  return byMember.get(member) ?? null;
 }
 
 export function nameNodeIn({ nameNodes }: HdfsSnapshot, member: string): NameNode | null {
   return nameNodes.find((one) => one.member === member) ?? null;
+}
+
+/** It is stopped and has nothing to start from, as after the loss of its disk. */
+export function hasNoImage({ standing, image }: NameNode): boolean {
+  return standing.kind === "stopped" && image?.kind === "value" && !image.value;
 }
 
 export function activeAmong({ nameNodes }: HdfsSnapshot): readonly NameNode[] {
@@ -135,21 +173,12 @@ export function fileSystemOf(snapshot: HdfsSnapshot): NameNodeView | null {
 
 /** Replicas that files ask for by default. */
 export function replicationOf(snapshot: HdfsSnapshot): number {
-  return activeOf(snapshot)?.site.settings.replication ?? 0;
+  return (activeOf(snapshot) ?? snapshot.daemons[0])?.site.settings.replication ?? 0;
 }
 
 /** The failover controller of a NameNode, which runs on its host. */
 export function controllerOf({ controllers }: HdfsSnapshot, nameNode: NameNode): Controller | null {
   return controllers.find(({ node }) => node === nameNode.node) ?? null;
-}
-
-/** The other NameNode's host cannot be fenced from this one, so that this one would never take over after a crash of the other. */
-export function unfenced(snapshot: HdfsSnapshot, nameNode: NameNode): readonly NameNode[] {
-  const { fencing } = nameNode;
-  if (fencing.kind !== "value" || !fencing.value.isAutomatic) return [];
-  return snapshot.nameNodes.filter(
-    (other) => other !== nameNode && other.fencing.kind === "value" && cannotFence(fencing.value, other.fencing.value),
-  );
 }
 
 /** JournalNodes as the configuration counts them; those that were not found are among them. */
@@ -160,9 +189,16 @@ export function journalCount({ nameNodes, journalNodes }: HdfsSnapshot): number 
   return Math.max(journalNodes.length, ...configured);
 }
 
+/** It runs and has lost its data: it takes nothing until it is given an empty journal. */
+export function isEmptied({ answer }: JournalNode): boolean {
+  return answer.kind === "not-there" && answer.reason.code === "hdfs/journal-empty";
+}
+
 /** JournalNodes that are proven gone. Where those that are left are no majority, each NameNode that writes or takes over ends itself. */
 export function journalsGone({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
-  return journalNodes.filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung");
+  return journalNodes.filter(
+    (one) => one.standing.kind === "stopped" || one.standing.kind === "hung" || isEmptied(one),
+  );
 }
 
 /** JournalNodes that the active NameNode writes to, by its own word; null where it does not tell. It cannot live without any. */
@@ -197,6 +233,22 @@ export function journalsInSync({ journalNodes }: HdfsSnapshot): readonly Journal
   );
 }
 
+/** A standby has the log rolled every two minutes and reads it within another, also where nobody writes. */
+const followsWithinMs = 10 * 60_000;
+
+/** How far a standby is behind that has stopped following; null where it follows. */
+export function lagOf(
+  snapshot: HdfsSnapshot,
+  { standing, answer }: NameNode,
+): { readonly count: number; readonly ageMs: number } | null {
+  const view = fileSystemOf(snapshot);
+  // In safe mode no log is rolled.
+  if (view?.safeMode !== "" || standing.kind !== "standby" || answer.kind !== "value") return null;
+  const [count, ageMs] = [view.transaction - answer.value.transaction, answer.value.sinceFollowedMs];
+  // The open segment begins with a transaction of its own.
+  return count > 1 && ageMs > followsWithinMs ? { count, ageMs } : null;
+}
+
 /** Why a NameNode could not take over now; empty where nothing speaks against it. */
 export function whyNotReady(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Sentence[] {
   const { member, standing, answer, readiness, health } = nameNode;
@@ -208,6 +260,8 @@ export function whyNotReady(snapshot: HdfsSnapshot, nameNode: NameNode): readonl
   if (readiness !== null && readiness.kind !== "value") reasons.push(readiness.reason);
   const unfit = whyUnfit(health);
   if (unfit !== null) reasons.push(sentence("hdfs/says-not-ready", { member, said: unfit }));
+  const lag = lagOf(snapshot, nameNode);
+  if (lag !== null) reasons.push(sentence("hdfs/StandbyBehind", { member, ...lag }));
   const needs = journalQuorum(snapshot);
   const has = journalsInSync(snapshot).length;
   if (needs !== null && has < needs) reasons.push(sentence("hdfs/journals-short", { has, needs }));
@@ -237,8 +291,17 @@ export function unheard({ dataNodes }: HdfsSnapshot, one: NameNode, other: NameN
   return null;
 }
 
+const away = new WeakMap<HdfsSnapshot, readonly string[]>();
+
 /** DataNodes that are away, also those that the NameNode still waits for. One that was emptied first may be switched off. */
 export function dataNodesAway(snapshot: HdfsSnapshot): readonly string[] {
+  // Each DataNode that is offered a restart asks for it.
+  const found = away.get(snapshot) ?? findAway(snapshot);
+  away.set(snapshot, found);
+  return found;
+}
+
+function findAway(snapshot: HdfsSnapshot): readonly string[] {
   const silent = (fileSystemOf(snapshot)?.dataNodes ?? []).filter(
     ({ isDead, silentMs, state }) => (isDead || silentMs >= silentWatchMs) && state !== "Decommissioned",
   );
@@ -248,42 +311,7 @@ export function dataNodesAway(snapshot: HdfsSnapshot): readonly string[] {
   ];
 }
 
-/** NameNodes that DataNodes report to and that are not in the inventory, by their addresses. */
-export function strangeNameNodes({ nameNodes, dataNodes }: HdfsSnapshot, isActive: boolean): readonly string[] {
-  const told = dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodes : []));
-  const known = new Set(nameNodes.map(({ site }) => site.settings.name));
-  const others = new Set(told.map(({ address }) => address));
-  // As many as are known are the same ones, known by other names.
-  if (others.size <= nameNodes.length) return [];
-  return [...others].filter(
-    (address) =>
-      !known.has(address) &&
-      (!isActive ||
-        told.some((one) => one.address === address && one.state === "active" && one.silentMs < silentWatchMs)),
-  );
-}
-
-/** Daemons that the cluster's own configuration and members tell of and that are not in the inventory. */
-export function notFound(snapshot: HdfsSnapshot): readonly { readonly kind: DaemonKind; readonly name: string }[] {
-  const { nameNodes, journalNodes } = snapshot;
-  const journals = new Set(nameNodes.flatMap(({ site }) => site.settings.journalNodes.split(",")));
-  const known = new Set(["", ...journalNodes.map(({ site }) => site.settings.name)]);
-  const unknownJournals =
-    journalNodes.length < journalCount(snapshot) ? [...journals].filter((name) => !known.has(name)) : [];
-  const uncontrolled = nameNodes.filter(
-    (one) => one.fencing.kind === "value" && one.fencing.value.isAutomatic && controllerOf(snapshot, one) === null,
-  );
-  return [
-    ...strangeNameNodes(snapshot, false).map((name) => ({ kind: "namenode", name }) as const),
-    ...uncontrolled.map(({ node }) => ({ kind: "zkfc", name: node }) as const),
-    ...unknownJournals.map((name) => ({ kind: "journalnode", name }) as const),
-  ];
-}
-
 /** The member behind a name as the NameNodes list DataNodes, else that name. */
-export function dataNodeMember({ dataNodes }: HdfsSnapshot, { name }: ListedDataNode): string | null {
-  const found = dataNodes.find(
-    ({ answer, site }) => (answer.kind === "value" ? answer.value.name : site.settings.name) === name,
-  );
-  return found?.member ?? null;
+export function dataNodeMember({ byListedName }: HdfsSnapshot, { name }: ListedDataNode): string | null {
+  return byListedName.get(name) ?? null;
 }

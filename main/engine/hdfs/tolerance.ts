@@ -12,11 +12,11 @@ import {
   journalsInSync,
   journalsWritten,
   replicationOf,
-  unfenced,
   whyNotReady,
   type HdfsSnapshot,
   type NameNode,
 } from "./snapshot";
+import { hasNoZooKeeper, unfenced } from "./takeover";
 
 /** What may still fail before nobody serves, nothing can be written, or data are lost. */
 export function hdfsTolerance(snapshot: HdfsSnapshot): readonly Tolerance[] {
@@ -34,7 +34,8 @@ function nameNodes(snapshot: HdfsSnapshot): Tolerance {
 /** By itself: it is ready, its failover controller runs, and the other one can be fenced. */
 export function takesOver(snapshot: HdfsSnapshot, nameNode: NameNode): boolean {
   const { fencing } = nameNode;
-  const isControlled = controllerOf(snapshot, nameNode)?.standing.kind === "running";
+  const controller = controllerOf(snapshot, nameNode);
+  const isControlled = controller?.standing.kind === "running" && !hasNoZooKeeper(snapshot, controller);
   const isAutomatic = fencing.kind === "value" && fencing.value.isAutomatic;
   return (
     isAutomatic &&
@@ -59,7 +60,7 @@ function journalNodes(snapshot: HdfsSnapshot): Tolerance {
 function dataNodes(snapshot: HdfsSnapshot): Tolerance {
   const view = fileSystemOf(snapshot);
   const evidence = snapshot.nameNodes.map(({ answer }) => answer.evidence.id);
-  const has = view === null || view.blocks.missing > 0 ? 0 : fewestReplicas(snapshot, view);
+  const has = view === null || view.blocks.missing + view.blocks.unreported > 0 ? 0 : fewestReplicas(snapshot, view);
   // Where it counts none that is missing, and all may be away, nobody can tell.
   const isOpen = view === null || (has < 1 && view.blocks.missing === 0);
   return counted("hdfs/tolerance.replicas", 1, isOpen ? null : has, evidence, { replication: replicationOf(snapshot) });
@@ -73,11 +74,11 @@ function awayAndCounted(snapshot: HdfsSnapshot, view: NameNodeView): number {
 
 /** Of the worst block that can still be read, of files that ask for as many replicas as the configuration; some may ask for fewer. */
 export function fewestReplicas(snapshot: HdfsSnapshot, view: NameNodeView): number {
-  const { lastReplica, lowRedundancy } = view.blocks;
+  const { lastReplica, lowRedundancy, unreported } = view.blocks;
   const replication = replicationOf(snapshot);
   // At least two are left of each, or it would be among the last replicas.
   const fewest = lowRedundancy > 0 ? Math.min(2, replication) : replication;
-  return (lastReplica > 0 ? 1 : fewest) - awayAndCounted(snapshot, view);
+  return (lastReplica + unreported > 0 ? 1 : fewest) - awayAndCounted(snapshot, view);
 }
 
 function counted(

@@ -190,8 +190,13 @@ export const throttleRates = ["leader.replication.throttled.rate", "follower.rep
 export interface Configs {
   /** By topic, how many replicas must be in sync for a write that waits for all of them. */
   readonly leastInSync: ReadonlyMap<string, number>;
+  /** Topics for which Kafka by itself elects a replica that is not in sync. */
+  readonly unclean: readonly string[];
   readonly throttles: readonly Throttle[];
 }
+
+const uncleanSetting = "unclean.leader.election.enable";
+export const topicSettings = ["min.insync.replicas", uncleanSetting, ...throttleLists];
 
 /** `DescribeConfigs` of every topic */
 export function parseConfigs(text: string): Configs {
@@ -200,15 +205,23 @@ export function parseConfigs(text: string): Configs {
   return {
     leastInSync: new Map(
       topics.map((topic) => {
-        const setting = topic.objects("configs").find((one) => one.text("name") === "min.insync.replicas");
-        const value = Number(setting?.textOrNull("value"));
+        const value = Number(settingOf(topic, "min.insync.replicas"));
         if (!Number.isInteger(value) || value < 1) throw new ParseError("min.insync.replicas", text);
         return [topic.text("resourceName"), value];
       }),
     ),
+    unclean: topics
+      .filter((topic) => settingOf(topic, uncleanSetting)?.toLowerCase() === "true")
+      .map((topic) => topic.text("resourceName")),
     throttles: topics.flatMap((topic) => throttlesOf(topic, throttleLists)),
   };
 }
+
+const settingOf = (resource: JsonObject, name: string): string | null =>
+  resource
+    .objects("configs")
+    .find((one) => one.text("name") === name)
+    ?.textOrNull("value") ?? null;
 
 /** `DescribeConfigs` of the broker itself, which tells of a rate only where one is set. */
 export function parseRates(text: string): readonly Throttle[] {
@@ -273,15 +286,15 @@ export function parseLogDirectories(text: string): readonly LogDirectory[] {
 
 /** What a server tells of its cluster when it is asked whether it serves. */
 export interface Served {
-  /** The leading controller as a controller knows it, -1 where it knows none; null from a broker, which names any broker. */
+  /** The leading controller as a controller knows it, -1 where it knows none; null from a broker without ZooKeeper, which names any broker. */
   readonly leader: number | null;
   readonly clusterId: string;
 }
 
 /** `DescribeCluster`: `{"errorCode":0,"endpointType":2,"clusterId":"ZXZlbmtlZWwta2Fma2EtMQ","controllerId":102,"brokers":[…]}` */
-export function parseServed(text: string): Served {
+export function parseServed(text: string, usesZooKeeper: boolean): Served {
   const answer = answered("what the server knows of its cluster", text);
-  const isOfController = answer.has("endpointType") && answer.number("endpointType") === 2;
+  const isOfController = usesZooKeeper || (answer.has("endpointType") && answer.number("endpointType") === 2);
   return { leader: isOfController ? answer.number("controllerId") : null, clusterId: answer.text("clusterId") };
 }
 

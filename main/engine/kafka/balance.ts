@@ -1,17 +1,21 @@
 import type { Balance, BalancePlan } from "../../../contract/balance";
-import { known } from "../shared/figure-of";
+import type { Figure, Unit } from "../../../contract/figure";
+import { sentence } from "../../../contract/sentence";
+import { known, missing, numberOf } from "../shared/figure-of";
 import { shareOut } from "../shared/shares";
-import { bytesFigure, countFigure } from "./members";
+import { bytesFigure, countFigure, messagesFigure } from "./members";
 import { placedIn, placesIn } from "./placement";
 import { everyPartition, spreadPartitions } from "./recovery/move-partitions";
-import { nameOf, type KafkaSnapshot } from "./snapshot";
-import { evened, type Move } from "./spread";
+import { nameOf, usesZooKeeper, type KafkaSnapshot, type Server } from "./snapshot";
+import type { Move } from "./board";
+import { evened } from "./spread";
 
 const tolerance = 1.2;
 
 export function kafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] {
   const brokers = snapshot.servers.filter(({ site }) => site.settings.isBroker);
   const plans = plansFor(snapshot);
+  const disks = brokers.flatMap(directoriesOf);
   return [
     shareOut("kafka/balance.leaders", "count", brokers, (server) => countFigure(snapshot, server, "leaders"), {
       tolerance,
@@ -21,16 +25,60 @@ export function kafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] {
       tolerance,
       plan: plans.replicas,
     }),
-    shareOut("kafka/balance.bytes", "bytes", brokers, bytesFigure),
+    loadOf("kafka/balance.bytes", "bytes", sharesOf(brokers, bytesFigure)),
+    loadOf("kafka/balance.messages", "per-second", sharesOf(brokers, messagesFigure)),
+    ...(disks.length > brokers.length ? [loadOf("kafka/balance.directories", "bytes", disks)] : []),
+    ...(snapshot.racks === null
+      ? []
+      : [
+          loadOf("kafka/balance.rack-bytes", "bytes", byRack(snapshot, bytesFigure)),
+          loadOf("kafka/balance.rack-messages", "per-second", byRack(snapshot, messagesFigure)),
+        ]),
   ];
+}
+
+type Shares = Balance["shares"];
+
+/** Where nobody has as much, it does not matter who has more. */
+const worthSharing = { bytes: 2 ** 30, "per-second": 1_000 } satisfies Partial<Record<Unit, number>>;
+
+function loadOf(measure: string, unit: keyof typeof worthSharing, shares: Shares): Balance {
+  const matters = shares.some(({ amount }) => (numberOf(amount) ?? 0) >= worthSharing[unit]);
+  return shareOut(measure, unit, shares, ({ amount }) => amount, { tolerance: matters ? tolerance : null });
+}
+
+const sharesOf = (brokers: readonly Server[], amountOf: (server: Server) => Figure): Shares =>
+  brokers.map((server) => ({ member: server.member, amount: amountOf(server) }));
+
+function directoriesOf({ member, directories }: Server): Shares {
+  const { id } = directories.evidence;
+  if (directories.kind !== "value") return [{ member, amount: missing(directories.reason, id) }];
+  return directories.value.map(({ path, usedBytes, hasFailed }) => ({
+    member: `${member}:${path}`,
+    amount: hasFailed ? missing(sentence("kafka/directory-unread"), id) : known(usedBytes, "bytes", id),
+  }));
+}
+
+/** The sum over a rack's brokers in service, which is missing where that of one is. */
+function byRack({ layout, servers }: KafkaSnapshot, amountOf: (server: Server) => Figure): Shares {
+  const sums = new Map<string, Figure>();
+  for (const { id, host, rack } of layout?.brokers ?? []) {
+    const server = servers.find(({ nodeId }) => nodeId === id);
+    const own = server === undefined ? missing(sentence("kafka/not-in-inventory", { host }), null) : amountOf(server);
+    const sum = sums.get(rack ?? "");
+    if (sum !== undefined && sum.state !== "known") continue;
+    sums.set(rack ?? "", own.state === "known" ? { ...own, value: Number(own.value) + Number(sum?.value ?? 0) } : own);
+  }
+  return [...sums].map(([member, amount]) => ({ member, amount }));
 }
 
 /** What the recovery that spreads partitions would do now, seen from either measure. */
 function plansFor(snapshot: KafkaSnapshot): Readonly<Record<"leaders" | "replicas", BalancePlan | null>> {
   const places = placesIn(snapshot);
-  if ("code" in places || spreadPartitions.objections(snapshot).length > 0) return { leaders: null, replicas: null };
+  if ("code" in places || usesZooKeeper(snapshot) || spreadPartitions.objections(snapshot).length > 0)
+    return { leaders: null, replicas: null };
   const partitions = placedIn(snapshot);
-  const { moves } = evened(partitions, places);
+  const { moves } = evened(partitions, places, (snapshot.racks?.crowded.length ?? 0) > 0);
   const seen = { snapshot, moves, ids: places.map(({ id }) => id) };
   return {
     leaders: planOf(seen, "kafka/moved.leaders", (replicas) => replicas.slice(0, 1)),

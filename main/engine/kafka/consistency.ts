@@ -6,30 +6,39 @@ import { compareWitnesses } from "../shared/witnesses";
 import { behindMs, progressOf } from "./groups";
 import { nameOfPartition } from "./answers";
 import { failedOn, lostWithFailed } from "./directories";
-import { controllersOf, nameOf, type KafkaSnapshot, type Server } from "./snapshot";
+import { controllersOf, nameOf, usesZooKeeper, type KafkaSnapshot, type Server } from "./snapshot";
 
 const listedPartitions = 200;
 const listedGroups = 200;
 const listedTransactions = 200;
-/** Of a busy cluster there are always some that have just begun. */
-const lastingMs = 60_000;
 
 export function kafkaConsistency(snapshot: KafkaSnapshot): Consistency {
-  const controllers = controllersOf(snapshot);
+  const brokers = snapshot.servers.filter(({ site }) => site.settings.isBroker);
   return {
     witnesses: [
-      compareWitnesses("kafka/claim.leader", controllers, ({ ownView }) =>
-        figureOf(ownView, "text", ({ leader }) =>
-          leader < 0 ? sentence("kafka/follows-nobody") : nameOf(snapshot, leader),
-        ),
-      ),
-      compareWitnesses("kafka/claim.epoch", controllers, ({ ownView }) =>
-        figureOf(ownView, "count", ({ epoch }) => epoch),
+      ...leaderWitnesses(snapshot),
+      // One that is cut off from the controllers goes on telling its clients what it knew.
+      compareWitnesses("kafka/claim.brokers", brokers, ({ layout }) =>
+        figureOf(layout, "text", (told) => told.brokers.map(({ id }) => nameOf(snapshot, id)).join(", ")),
       ),
     ],
     tables: [partitionTable(snapshot), groupTable(snapshot), transactionTable(snapshot), directoryTable(snapshot)],
     maps: [],
   };
+}
+
+function leaderWitnesses(snapshot: KafkaSnapshot): Consistency["witnesses"] {
+  const named = ({ leader }: { readonly leader: number | null }) =>
+    leader === null || leader < 0 ? sentence("kafka/follows-nobody") : nameOf(snapshot, leader);
+  if (usesZooKeeper(snapshot))
+    return [compareWitnesses("kafka/claim.leader", snapshot.servers, ({ served }) => figureOf(served, "text", named))];
+  const controllers = controllersOf(snapshot);
+  return [
+    compareWitnesses("kafka/claim.leader", controllers, ({ ownView }) => figureOf(ownView, "text", named)),
+    compareWitnesses("kafka/claim.epoch", controllers, ({ ownView }) =>
+      figureOf(ownView, "count", ({ epoch }) => epoch),
+    ),
+  ];
 }
 
 /** The partitions that lack a replica or a leader. */
@@ -90,7 +99,8 @@ function groupTable({ groups, servers }: KafkaSnapshot): FactTable {
 /** What keeps those back who read committed messages only. */
 function transactionTable({ transactions, servers }: KafkaSnapshot): FactTable {
   const brokers = servers.filter(({ site }) => site.settings.isBroker);
-  const lasting = transactions.filter(({ idleMs }) => idleMs >= lastingMs);
+  // Of a busy cluster there are always some that have just begun.
+  const lasting = transactions.filter(({ isLasting }) => isLasting);
   return factTable({
     name: "kafka/table.transactions",
     rows: lasting.slice(0, listedTransactions).map((of) => ({ subject: of.partition, from: of.evidence, of })),

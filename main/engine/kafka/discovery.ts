@@ -2,7 +2,8 @@ import { sentence, type Sentence } from "../../../contract/sentence";
 import { parseJsonObject } from "../../probe/parse/json";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovered, Discovery, DiscoveryAsk, HostProcess } from "../engine";
-import { isLoopback } from "../shared/loopback";
+import { foundTogether } from "../shared/found-together";
+import { dialled, isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
 import { givenTls } from "../shared/tls";
 import { callOf, type KafkaSite } from "./settings";
@@ -25,6 +26,8 @@ exit 0
 export interface Configured {
   readonly isWhole: boolean;
   readonly clusterId: string;
+  /** As its storage has it: with ZooKeeper a broker may have been given its number there. */
+  readonly nodeId: string | null;
   setting(name: string): string | null;
 }
 
@@ -48,6 +51,7 @@ export function parseConfigured(text: string): Configured {
   return {
     isWhole: !lines.includes("closed"),
     clusterId: meta.get("cluster.id") ?? "",
+    nodeId: meta.get("node.id") ?? meta.get("broker.id") ?? null,
     setting: (name) => settings.get(name) ?? null,
   };
 }
@@ -74,23 +78,11 @@ export function listenersOf({ setting }: Configured): readonly Listener[] {
   });
 }
 
-/** A service that listens everywhere is dialled at its host's own loopback. */
-function dialled(host: string): string {
-  const bare = host.replace(/^\[|\]$/g, "");
-  if (bare === "" || bare === "0.0.0.0") return "127.0.0.1";
-  return bare === "::" ? "::1" : bare;
-}
-
 export const kafkaDiscovery: Discovery = {
   processNames: ["java"],
   look: async (access, ask) => {
     const processes = (await ask.processes()).filter(({ argv }) => argv.includes(mainClass));
-    const found = await Promise.all(processes.map((process) => lookAt(access, ask, process)));
-    return {
-      members: found.flatMap((one) => one.members),
-      peers: found.flatMap((one) => one.peers),
-      problems: found.flatMap((one) => one.problems),
-    };
+    return foundTogether(await Promise.all(processes.map((process) => lookAt(access, ask, process))));
   },
 };
 
@@ -104,7 +96,6 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
   const configured = parseConfigured(stdout);
   const { node } = access;
   if (!configured.isWhole) return nobody(sentence("kafka/configuration-closed", { node }));
-  if (configured.setting("process.roles") === null) return nobody(sentence("kafka/zookeeper-mode", { node }));
   const settings = settingsOf(ask, process, configured, given);
   const problems: Sentence[] = [];
   const neighbours = async (): Promise<readonly string[]> => {
@@ -154,22 +145,27 @@ function settingsOf(
   const [ofClients] = all
     .filter(({ name }) => !controllerNames.includes(name))
     .sort((one, other) => Number(one.protocol.startsWith("SASL")) - Number(other.protocol.startsWith("SASL")));
-  const isBroker = roles.includes("broker");
+  const usesZooKeeper = (setting("process.roles") ?? "") === "";
+  const isBroker = usesZooKeeper || roles.includes("broker");
   const main = isBroker ? ofClients : ofControllers;
   const speaksTls = (listener: Listener | undefined): boolean => listener?.protocol.endsWith("SSL") ?? false;
+  const wantsLogin = (listener: Listener | undefined): boolean => listener?.protocol.startsWith("SASL") ?? false;
   const logs = process.argv.find((word) => word.startsWith("-Dkafka.logs.dir="))?.split("=")[1];
   return {
     host: main?.host ?? "127.0.0.1",
     port: main?.port ?? 9092,
     ...givenTls(ask),
     tls: speaksTls(main),
-    user: main?.protocol.startsWith("SASL") ? ask.given.user : "",
+    user: wantsLogin(main) ? ask.given.user : "",
     isBroker,
+    usesZooKeeper,
     controllerHost: ofControllers?.host ?? "127.0.0.1",
     controllerPort: roles.includes("controller") ? (ofControllers?.port ?? 0) : 0,
     controllerTls: speaksTls(ofControllers),
-    nodeId: Number(setting("node.id") ?? setting("broker.id")),
+    controllerUser: isBroker && wantsLogin(ofControllers) ? ask.given.user : "",
+    nodeId: Number(configured.nodeId ?? setting("node.id") ?? setting("broker.id") ?? -1),
     configFile,
+    logDirectories: isBroker ? (setting("log.dirs") ?? setting("log.dir") ?? "") : "",
     dataDirectory: setting("metadata.log.dir") ?? (setting("log.dirs") ?? setting("log.dir") ?? "").split(",")[0] ?? "",
     account: process.account === "" ? "kafka" : process.account,
     control: controlText(process.service),

@@ -112,3 +112,13 @@ export function parseAssignedByBroker(text: string): Assigned {
       ]),
   );
 }
+
+/** Pure. Messages written between two readings of a broker's ends, to what it led at both; null where it leads only others now. */
+export function written(before: Offsets, now: Offsets): number | null {
+  let count = now.size === 0 ? 0 : null;
+  for (const [partition, end] of now) {
+    const earlier = before.get(partition);
+    if (earlier !== undefined) count = (count ?? 0) + Math.max(0, end - earlier);
+  }
+  return count;
+}

@@ -10,6 +10,8 @@ export interface Group {
   readonly name: string;
   readonly state: string;
   readonly keptBy: string;
+  /** Partitions that it ever committed to, with how far. */
+  readonly committed: Offsets | null;
   /** Messages that it has not read yet, of every topic it ever committed to; null where an end or a commit is not known. */
   readonly waiting: number | null;
   /** What its consumers read now, since the reading before; null until there are two, and where nobody tells what they read. */
@@ -53,6 +55,7 @@ export function groupsIn(members: readonly Member[]): readonly Group[] {
         name,
         state,
         keptBy: site.member,
+        committed: valueOf(readings.committed)?.get(name) ?? null,
         waiting: waitingOf(valueOf(readings.committed)?.get(name) ?? null, ends),
         since: previous === undefined ? null : sinceOf({ name, state }, readings, previous, ends, endsBefore),
         isEmpty: state === empty,

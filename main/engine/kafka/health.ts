@@ -3,8 +3,10 @@ import { sentence } from "../../../contract/sentence";
 import type { Detection, HealthRule } from "../engine";
 import { unknownAmong } from "../shared/member-process";
 import { ofEachMember, wherePartlyRead, whoDiffersFromMost } from "../shared/member-rule";
+import { nameOfPartition } from "./answers";
 import { failedOn } from "./directories";
 import { groupRules } from "./health/groups";
+import { setupRules } from "./health/setup";
 import type { JudgedPartition } from "./partitions";
 import { fullShare } from "./placement";
 import {
@@ -26,8 +28,9 @@ const cluster: Subject = { kind: "cluster" };
 /** Kafka's own measure, `leader.imbalance.per.broker.percentage`. */
 const notPreferredShare = 0.1;
 const fullDegradedShare = 0.95;
+const filesWatchShare = 0.8;
 const names = (servers: readonly Server[]): string => servers.map(({ member }) => member).join(", ");
-const each = ofEachMember<"served" | "liveness" | "directories", Server, KafkaSnapshot>(
+const each = ofEachMember<"served" | "liveness" | "directories" | "usage", Server, KafkaSnapshot>(
   ({ servers }) => servers,
   "served",
 );
@@ -98,6 +101,7 @@ export const kafkaHealth: readonly Rule[] = [
           ],
   },
   ofPartitions("kafka/PartitionsOffline", "critical", ({ partitions }) => partitions.filter(isOffline), [
+    "kafka/HasLastCopies",
     ...ofMembers,
     "kafka/PartitionsLackReplicas",
   ]),
@@ -108,9 +112,27 @@ export const kafkaHealth: readonly Rule[] = [
       partitions.filter((one) => !isOffline(one) && one.least !== null && one.inSync.length < one.least),
     [...ofMembers, "kafka/PartitionsLackReplicas"],
   ),
-  ofPartitions("kafka/PartitionsLackReplicas", "degraded", ({ partitions }) =>
-    partitions.filter(({ lacking }) => lacking.length > 0),
+  ofPartitions(
+    "kafka/PartitionsLackReplicas",
+    "degraded",
+    ({ partitions }) => partitions.filter(({ lacking }) => lacking.length > 0),
+    ["kafka/PartitionsAtMinimum"],
   ),
+  // One that has all its replicas and no more than it needs was made so: what may fail tells it.
+  ofPartitions("kafka/PartitionsAtMinimum", "degraded", ({ partitions }) =>
+    partitions.filter((one) => one.lacking.length > 0 && !isOffline(one) && one.inSync.length === one.least),
+  ),
+  each("kafka/HasLastCopies", "degraded", ({ nodeId, standing }, { offline }) => {
+    // One that serves had them in a directory that has failed, which is told by itself.
+    if (standing.kind === "broker" || standing.kind === "combined") return null;
+    const own = offline.filter(({ eligible }) => eligible.includes(nodeId));
+    return own.length === 0 ? null : { facts: toldOf(own) };
+  }),
+  ofPartitions("kafka/PartitionsShareRack", "watch", ({ racks, layout }) => {
+    const moving = layout?.from.moving;
+    // While it is moved it has its old replicas and its new ones.
+    return (racks?.crowded ?? []).filter((one) => moving?.kind !== "value" || !moving.value.has(nameOfPartition(one)));
+  }),
   ofPartitions("kafka/LeadersNotPreferred", "watch", (snapshot) => {
     const found = notPreferred(snapshot);
     return found.length > notPreferredShare * snapshot.partitions.length ? found : [];
@@ -134,9 +156,10 @@ export const kafkaHealth: readonly Rule[] = [
   wherePartlyRead("kafka/ServerPartlyRead", ({ servers }) =>
     servers
       .filter(({ standing }) => ["broker", "combined", "fenced"].includes(standing.kind))
-      .map(({ member, layout, directories, configs, moving, groupReadings }) => ({
+      .map(({ member, site, layout, directories, configs, moving, groupReadings }) => ({
         member,
-        readings: [layout, directories, configs, moving, ...groupReadings],
+        // With ZooKeeper the controller alone tells what is being moved.
+        readings: [layout, directories, configs, ...(site.settings.usesZooKeeper ? [] : [moving]), ...groupReadings],
       })),
   ),
   {
@@ -182,6 +205,12 @@ export const kafkaHealth: readonly Rule[] = [
       return [{ subject: cluster, facts, evidence: [snapshot.layout.from.configs.evidence.id] }];
     },
   },
+  each("kafka/FilesNearLimit", "watch", ({ usage }) => {
+    if (usage.kind !== "value") return null;
+    const { openFiles, maxFiles } = usage.value;
+    return openFiles < filesWatchShare * maxFiles ? null : { facts: { openFiles, maxFiles }, of: "usage" };
+  }),
+  ...setupRules,
   ...groupRules,
   each("kafka/KeepsRestarting", "degraded", (server) => (server.keepsRestarting ? { of: "liveness" } : null)),
 ];

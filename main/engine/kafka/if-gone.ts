@@ -1,9 +1,11 @@
 import type { IfGone } from "../../../contract/tolerance";
 import { sentence, type Sentence } from "../../../contract/sentence";
 import { votingIfGone } from "../shared/voting";
+import { nameOfPartition } from "./answers";
+import type { Group } from "./groups";
 import type { JudgedPartition } from "./partitions";
 import { kafkaVoting, serverIn, type KafkaSnapshot, type Server } from "./snapshot";
-import { toldOf } from "./told";
+import { firstOf } from "./told";
 
 /** Of a server that is broker and controller in one process the worse of the two counts, and nothing is said where only one is known to be well. */
 export function kafkaIfGone(snapshot: KafkaSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
@@ -11,10 +13,11 @@ export function kafkaIfGone(snapshot: KafkaSnapshot, ended: ReadonlySet<string>)
   const lost =
     snapshot.layout === null ? null : lostWithEach(snapshot.partitions, new Set(brokersOf(snapshot)), endedBrokers);
   const unsure = unsureWithout(snapshot.partitions);
+  const feltBy = feltIn(snapshot);
   const ofBrokers =
     lost === null
       ? []
-      : snapshot.servers.flatMap((one) => brokerGone(one, lost.get(one.nodeId), unsure.has(one.nodeId)));
+      : snapshot.servers.flatMap((one) => brokerGone(one, lost.get(one.nodeId), unsure.has(one.nodeId), feltBy));
   const spared = new Set(ofBrokers.filter(({ level }) => level === "ok").map(({ member }) => member));
   const isSpared = (name: string): boolean =>
     spared.has(name) || serverIn(snapshot, name)?.site.settings.isBroker !== true;
@@ -75,15 +78,48 @@ function brokerGone(
   { member, standing }: Server,
   lost: Lost<JudgedPartition> | undefined,
   isUnsure: boolean,
+  feltBy: Felt,
 ): readonly IfGone[] {
   if (lost === undefined || (standing.kind !== "broker" && standing.kind !== "combined")) return [];
   const { offline, readOnly, withoutCopy } = lost;
+  const hit = [...offline, ...readOnly, ...withoutCopy];
+  if (hit.length === 0) return isUnsure ? [] : [{ member, level: "ok", outcome: sentence("kafka/gone.others") }];
+  const felt = feltBy(hit);
   const critical = (outcome: Sentence): readonly IfGone[] => [{ member, level: "critical", outcome }];
   if (withoutCopy.length > 0 || (offline.length > 0 && readOnly.length > 0)) {
     const counts = { offline: offline.length, readOnly: readOnly.length, withoutCopy: withoutCopy.length };
-    return critical(sentence("kafka/gone.several", counts));
+    return critical(sentence("kafka/gone.several", { ...counts, ...felt }));
   }
-  if (offline.length > 0) return critical(sentence("kafka/gone.offline", toldOf(offline)));
-  if (readOnly.length > 0) return critical(sentence("kafka/gone.read-only", toldOf(readOnly)));
-  return isUnsure ? [] : [{ member, level: "ok", outcome: sentence("kafka/gone.others") }];
+  return critical(
+    sentence(offline.length > 0 ? "kafka/gone.offline" : "kafka/gone.read-only", { count: hit.length, ...felt }),
+  );
+}
+
+type Felt = (partitions: readonly JudgedPartition[]) => { readonly topics: string; readonly groups: string };
+
+/** Tells the topics of some partitions, and the groups that read from them. Who reads what is worked out once, and only where it is asked. */
+function feltIn({ groups, servers }: KafkaSnapshot): Felt {
+  const isRead = servers
+    .filter(({ site, standing }) => site.settings.isBroker && standing.kind !== "stopped")
+    .every(({ groupReadings }) => groupReadings.every(({ kind }) => kind === "value"));
+  let readers: ReadonlyMap<string, readonly string[]> | undefined;
+  return (partitions) => {
+    readers ??= readersOf(groups);
+    const names = new Set(partitions.flatMap((one) => readers?.get(nameOfPartition(one)) ?? []));
+    return {
+      topics: firstOf([...new Set(partitions.map(({ topic }) => topic))]),
+      groups: names.size === 0 && !isRead ? "kafka/groups-unread" : firstOf([...names].sort()),
+    };
+  };
+}
+
+function readersOf(groups: readonly Group[]): ReadonlyMap<string, readonly string[]> {
+  const readers = new Map<string, string[]>();
+  for (const { name, committed } of groups)
+    for (const partition of committed?.keys() ?? []) {
+      const names = readers.get(partition) ?? [];
+      names.push(name);
+      readers.set(partition, names);
+    }
+  return readers;
 }

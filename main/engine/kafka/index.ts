@@ -1,26 +1,33 @@
-import { checkBy, defineEngine } from "../engine";
+import { sentence } from "../../../contract/sentence";
+import { checkBy, defineEngine, type RecoveryAction } from "../engine";
 import { withSharedMessages } from "../shared/messages";
 import { kafkaBalance } from "./balance";
 import { kafkaConsistency } from "./consistency";
 import { kafkaDiscovery } from "./discovery";
+import { kafkaDrawing } from "./drawing";
 import { kafkaHealth } from "./health";
 import { kafkaLogs } from "./logs";
 import { kafkaMembers } from "./members";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { kafkaProbes } from "./probes";
+import { abortTransaction } from "./recovery/abort-transaction";
+import { demoteBroker } from "./recovery/demote";
 import { electPreferred } from "./recovery/elect-preferred";
+import { electUnclean } from "./recovery/elect-unclean";
+import { endHungServer } from "./recovery/end-hung";
 import { kafkaJudges } from "./recovery/judges";
 import { emptyBroker, relieveBroker, spreadPartitions } from "./recovery/move-partitions";
 import { removeThrottle } from "./recovery/remove-throttle";
+import { renewDirectories } from "./recovery/renew-directories";
 import { restartServer } from "./recovery/restart";
-import { rollingRestart } from "./recovery/rolling-restart";
+import { rollingRestart, rollingRestartByRack } from "./recovery/rolling-restart";
 import { kafkaSettings } from "./settings";
-import { snapshotKafka } from "./snapshot";
+import { snapshotKafka, usesZooKeeper, type KafkaSnapshot } from "./snapshot";
 import { kafkaIfGone } from "./if-gone";
 import { kafkaTolerance } from "./tolerance";
 
-/** Kafka 3.9 and 4 without ZooKeeper, over its own protocol. */
+/** Kafka 3.9 and 4 over its own protocol; with ZooKeeper it is only read. */
 export const kafka = defineEngine({
   id: "kafka",
   settings: kafkaSettings,
@@ -29,6 +36,7 @@ export const kafka = defineEngine({
   probes: kafkaProbes,
   snapshot: snapshotKafka,
   members: kafkaMembers,
+  drawing: kafkaDrawing,
   health: kafkaHealth,
   balance: kafkaBalance,
   consistency: kafkaConsistency,
@@ -37,12 +45,26 @@ export const kafka = defineEngine({
   logs: kafkaLogs,
   recoveries: [
     restartServer,
+    endHungServer,
     rollingRestart,
+    rollingRestartByRack,
     electPreferred,
+    demoteBroker,
+    electUnclean,
+    abortTransaction,
+    renewDirectories,
     emptyBroker,
     spreadPartitions,
     relieveBroker,
     removeThrottle,
-  ],
+  ].map(notWithZooKeeper),
   judge: checkBy(kafkaJudges),
 });
+
+/** Nothing here shows that what such brokers tell is of now, and every recovery rests on that. */
+function notWithZooKeeper(recovery: RecoveryAction<KafkaSnapshot>): RecoveryAction<KafkaSnapshot> {
+  return {
+    ...recovery,
+    objections: (now) => (usesZooKeeper(now) ? [sentence("kafka/zookeeper-mode")] : recovery.objections(now)),
+  };
+}

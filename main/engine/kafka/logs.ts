@@ -24,6 +24,12 @@ export const kafkaLogs: EngineLogs<typeof kafkaSettings> = {
   patterns: [
     { code: "kafka/log.directory-failed", level: "critical", pattern: /Stopping serving logs in dir|marked offline/ },
     { code: "kafka/log.broker-fenced", level: "watch", pattern: /Fencing broker \d+ at epoch/ },
+    {
+      code: "kafka/log.became-active",
+      level: "ok",
+      noticesLoss: true,
+      pattern: /Becoming the active controller at epoch/,
+    },
     { code: "kafka/log.replica-left", level: "watch", pattern: /Shrinking ISR from/ },
     { code: "kafka/log.heartbeat", level: "watch", pattern: /Unable to send a heartbeat/ },
     { code: "kafka/log.unclean-stop", level: "watch", pattern: /Recovering \d+ logs from .* since no clean shutdown/ },

@@ -1,7 +1,7 @@
 import type { Figure } from "../../../contract/figure";
 import { sentence } from "../../../contract/sentence";
 import type { EngineMember } from "../engine";
-import { figureOf, known, missing, nothing } from "../shared/figure-of";
+import { figureOf, known, missing, none, nothing } from "../shared/figure-of";
 import type { Held } from "./partitions";
 import { heldBy, type KafkaSnapshot, type Server } from "./snapshot";
 
@@ -16,16 +16,33 @@ export function kafkaMembers(snapshot: KafkaSnapshot): readonly EngineMember[] {
       { name: "kafka/figure.replicas", figure: countFigure(snapshot, server, "replicas") },
       { name: "kafka/figure.lacking", figure: countFigure(snapshot, server, "lacking") },
       { name: "kafka/figure.data", figure: bytesFigure(server) },
+      { name: "kafka/figure.messages", figure: messagesFigure(server) },
+      {
+        name: "kafka/figure.diskReads",
+        figure: figureOf(
+          server.usage,
+          "bytes-per-second",
+          ({ diskReadBytes }) =>
+            server.diskReadBytesPerSecond ??
+            sentence(diskReadBytes === null ? "probe/not-told" : "kafka/needs-two-readings"),
+        ),
+      },
+      { name: "kafka/figure.openFiles", figure: figureOf(server.usage, "count", ({ openFiles }) => openFiles) },
+      { name: "kafka/figure.maxFiles", figure: figureOf(server.usage, "count", ({ maxFiles }) => maxFiles) },
+      { name: "kafka/figure.version", figure: figureOf(server.versions, "text", ({ release }) => release) },
       { name: "kafka/figure.epoch", figure: figureOf(server.ownView, "count", ({ epoch }) => epoch) },
     ],
   }));
 }
 
-function roleOf({ quorum }: KafkaSnapshot, { standing, nodeId, served, liveness }: Server): Figure {
+function roleOf({ quorum, layout }: KafkaSnapshot, { site, standing, nodeId, served, liveness }: Server): Figure {
   switch (standing.kind) {
-    case "broker":
+    case "broker": {
+      const controls = quorum === null && layout?.from.site === site;
+      return known(`kafka/role.${controls ? "combined-leader" : "broker"}`, "text", served.evidence.id);
+    }
     case "fenced":
-      return known(`kafka/role.${standing.kind}`, "text", served.evidence.id);
+      return known("kafka/role.fenced", "text", served.evidence.id);
     case "controller":
       return known(`kafka/role.${quorum?.leader === nodeId ? "leader" : "controller"}`, "text", served.evidence.id);
     case "combined":
@@ -60,4 +77,10 @@ export function bytesFigure({ directories, site }: Server): Figure {
           : all.reduce((sum, { usedBytes }) => sum + usedBytes, 0),
       )
     : { state: "none", reason: sentence("kafka/no-broker"), evidence: directories.evidence.id };
+}
+
+export function messagesFigure({ site, ends, messagesPerSecond }: Server): Figure {
+  return site.settings.isBroker
+    ? figureOf(ends, "per-second", () => messagesPerSecond ?? sentence("kafka/needs-two-readings"))
+    : none(sentence("kafka/no-broker"), ends.evidence.id);
 }

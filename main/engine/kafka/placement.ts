@@ -1,7 +1,7 @@
 import { sentence, type Sentence } from "../../../contract/sentence";
 import { nameOfPartition, type LogDirectory } from "./answers";
 import { nameOf, type KafkaSnapshot } from "./snapshot";
-import type { Place, Placed } from "./spread";
+import type { Place, Placed } from "./board";
 
 /** From here on a disk is called nearly full, so nothing is laid on it beyond that. */
 export const fullShare = 0.85;

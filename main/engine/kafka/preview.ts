@@ -1,5 +1,5 @@
 import { sentence, type Sentence } from "../../../contract/sentence";
-import type { Move, Place, Placed } from "./spread";
+import type { Move, Place, Placed } from "./board";
 
 export const addedBy = ({ replicas, to }: Move): readonly number[] => to.filter((id) => !replicas.includes(id));
 
@@ -63,4 +63,19 @@ function ranges(now: readonly Placed[], then: readonly Placed[], places: readonl
   };
   const [[least, most], [leastThen, mostThen]] = [range(now), range(then)];
   return { least, most, leastThen, mostThen };
+}
+
+/**
+ * What `kafka-reassign-partitions --generate` would have copied for these brokers, on average: it lays every partition anew from a random broker
+ * on, wherever it is now.
+ */
+export function besideKafkasTool(partitions: readonly Placed[], brokers: readonly number[]): Sentence {
+  const among = new Set(brokers);
+  let [replicas, bytes] = [0, 0];
+  for (const one of partitions) {
+    const moved = one.replicas.length * (1 - one.replicas.filter((id) => among.has(id)).length / among.size);
+    replicas += moved;
+    bytes += moved * one.bytes;
+  }
+  return sentence("kafka/warning.own-tool", { replicas: Math.round(replicas), bytes: Math.round(bytes) });
 }

@@ -1,10 +1,10 @@
 import { sentence, type Code } from "../../../contract/sentence";
-import { NotThere, type KafkaCall, type Probe } from "../../probe/probe";
+import { NotThere, type KafkaCall, type KafkaList, type Probe, type Readings } from "../../probe/probe";
 import { quote } from "../../ssh/quote";
 import { keeperProbe, type Keeper } from "../shared/keeper";
 import { activityProbe, type Activity } from "../shared/process-activity";
 import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
-import { callOf, controllerCall, type KafkaSite } from "./settings";
+import { callOf, controllerCall, logDirectoriesOf, type KafkaSite } from "./settings";
 import {
   type Layout,
   parseLayout,
@@ -24,7 +24,7 @@ import {
   type OwnView,
   parseOwnView,
   brokerResource,
-  throttleLists,
+  topicSettings,
   throttleRates,
 } from "./answers";
 import {
@@ -37,13 +37,17 @@ import {
   parseAssignedByBroker,
   type Assigned,
 } from "./group-answers";
+import { checkpointScript, parseCheckpoint, parseEligible, type Eligible } from "./offline-answers";
+import { onDiskProbe, type DirectoryOnDisk } from "./on-disk";
 import {
-  parseLongestTransaction,
+  parseIdleProducers,
   parseOpenWrites,
   parseTransactions,
   type OpenWrite,
   type Transaction,
 } from "./transaction-answers";
+import { usageProbe, type Usage } from "./usage";
+import { parseVersions, type Versions } from "./versions";
 
 export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   /** That it serves; every broker and controller answers it by itself. */
@@ -63,7 +67,15 @@ export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   /** What holds back consumers that read committed messages, as the leaders of the partitions know it. */
   readonly openWrites: Probe<readonly OpenWrite[]>;
   readonly transactions: Probe<readonly Transaction[]>;
-  readonly longestTransaction: Probe<number>;
+  readonly idleProducers: Probe<ReadonlyMap<number, string>>;
+  readonly eligible: Probe<Eligible>;
+  /** Of its copies of partitions without a leader. */
+  readonly ownEnds: Probe<Offsets>;
+  /** What a stopped broker left on its disk of how far its partitions were. */
+  readonly checkpoint: Probe<Offsets>;
+  readonly versions: Probe<Versions>;
+  readonly usage: Probe<Usage>;
+  readonly onDisk: Probe<readonly DirectoryOnDisk[]>;
   readonly ownView: Probe<OwnView>;
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<Activity>;
@@ -79,13 +91,18 @@ const settingsEveryMs = 30_000;
 /** Consumers commit every few seconds; those that commit once in a batch shall not look as if they stood still. */
 const groupsEveryMs = 60_000;
 
-/** A broker reads it when it starts. */
-const startSettingsEveryMs = 600_000;
+/** Kafka's words for a producer's last transaction when none is open. */
+const ended = ["Empty", "CompleteCommit", "CompleteAbort"];
+const wantedOfIdle = { errorCode: {}, transactionStates: { transactionalId: {}, producerId: {} } };
+
+/** A server tells its features only to a client that names itself. */
+const client = { clientSoftwareName: "evenkeel", clientSoftwareVersion: "1" };
 
 /** A probe that this kind of server has no answer to. */
 function notAsked<T>(reason: Code): Probe<T> {
   return {
     ask: { kind: "read", script: ":" },
+    everyMs: groupsEveryMs,
     parse: () => {
       throw new NotThere(sentence(reason));
     },
@@ -99,92 +116,113 @@ const settingsOf = (nodeId: number, configurationKeys: readonly string[]) =>
     body: { resources: [{ resourceType: brokerResource, resourceName: String(nodeId), configurationKeys }] },
   }) as const;
 
+function ask<T>(call: KafkaCall, parse: (text: string) => T): Probe<T> {
+  return { ask: call, parse, deadlineMs: answerMs, maxBytes: largeBytes };
+}
+
+/** Makes probes that only a broker answers, asked no more often than this. */
+function askerOf(site: KafkaSite, everyMs = 0) {
+  return <T>(call: Parameters<typeof callOf>[1], parse: (text: string) => T): Probe<T> =>
+    site.settings.isBroker ? { ...ask(callOf(site, call), parse), everyMs } : notAsked("kafka/no-broker");
+}
+
 export function kafkaProbes(site: KafkaSite): KafkaProbes {
-  const { isBroker, nodeId, controllerPort, configFile, control, dataDirectory, port } = site.settings;
-  const ask = <T>(call: KafkaCall, parse: (text: string) => T): Probe<T> => ({
-    ask: call,
-    parse,
-    deadlineMs: answerMs,
-    maxBytes: largeBytes,
-  });
-  const ofBroker = <T>(call: Parameters<typeof callOf>[1], parse: (text: string) => T): Probe<T> =>
-    isBroker ? ask(callOf(site, call), parse) : notAsked("kafka/no-broker");
-  const ofController = <T>(probe: () => Probe<T>): Probe<T> =>
-    controllerPort === 0 ? notAsked("kafka/no-controller") : probe();
+  const { isBroker, usesZooKeeper, nodeId, configFile, control, port } = site.settings;
+  const ofBroker = askerOf(site);
   const process = { name: "java", words: ["kafka.Kafka", configFile].filter((one) => one !== ""), control };
-  const state = quote([`${dataDirectory}/__cluster_metadata-0/quorum-state`]);
+  const cluster = callOf(site, { request: "DescribeCluster", body: { endpointType: isBroker ? 1 : 2 } });
   return {
-    served: ask(callOf(site, { request: "DescribeCluster", body: { endpointType: isBroker ? 1 : 2 } }), parseServed),
+    served: ask(cluster, (text) => parseServed(text, usesZooKeeper)),
     layout: ofBroker(
       { request: "Metadata", body: { topics: null, allowAutoTopicCreation: false }, wanted: wantedOfLayout },
       parseLayout,
     ),
     moving: ofBroker({ request: "ListPartitionReassignments", body: { topics: null } }, parseMoving),
-    configs: {
-      ...ofBroker(
-        { request: "DescribeConfigs", body: {}, ofEvery: { topic: ["min.insync.replicas", ...throttleLists] } },
-        parseConfigs,
-      ),
-      everyMs: settingsEveryMs,
-    },
+    configs: askerOf(site, settingsEveryMs)(
+      { request: "DescribeConfigs", body: {}, ofEvery: { topic: topicSettings } },
+      parseConfigs,
+    ),
     rates: ofBroker(settingsOf(nodeId, throttleRates), parseRates),
     directories: ofBroker({ request: "DescribeLogDirs", body: { topics: null } }, parseLogDirectories),
-    groups: { ...ofBroker({ request: "ListGroups", body: {} }, parseGroups), everyMs: groupsEveryMs },
-    committed: {
-      ...ofBroker({ request: "OffsetFetch", body: {}, ofEvery: { group: "all" } }, parseCommitted),
-      everyMs: groupsEveryMs,
+    ...clientProbes(site),
+    ...offlineProbes(site),
+    ...controllerProbes(site),
+    versions: {
+      ...ask(callOf(site, { request: "ApiVersions", body: client }), parseVersions),
+      everyMs: settingsEveryMs,
+      asked: "in-cycles",
     },
-    assigned: {
-      ...ofBroker({ request: "DescribeGroups", body: {}, ofEvery: { group: "classic" } }, parseAssigned),
-      everyMs: groupsEveryMs,
-    },
-    assignedByBroker: {
-      ...ofBroker(
-        { request: "ConsumerGroupDescribe", body: {}, ofEvery: { group: "consumer" } },
-        parseAssignedByBroker,
-      ),
-      everyMs: groupsEveryMs,
-    },
-    ends: {
-      ...ofBroker({ request: "ListOffsets", body: {}, ofEvery: { partitionLedBy: nodeId } }, parseEnds),
-      everyMs: groupsEveryMs,
-    },
-    openWrites: {
-      ...ofBroker(
-        { request: "DescribeProducers", body: {}, ofEvery: { partitionHeldBackOn: nodeId } },
-        parseOpenWrites,
-      ),
-      everyMs: groupsEveryMs,
-    },
-    transactions: {
-      ...ofBroker(
-        { request: "DescribeTransactions", body: {}, ofEvery: { transaction: "unfinished" } },
-        parseTransactions,
-      ),
-      everyMs: groupsEveryMs,
-    },
-    longestTransaction: {
-      ...ofBroker(settingsOf(nodeId, ["transaction.max.timeout.ms"]), parseLongestTransaction),
-      everyMs: startSettingsEveryMs,
-    },
-    quorum: ofController(() =>
-      ask(
-        controllerCall(site, {
-          request: "DescribeQuorum",
-          body: { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] },
-        }),
-        parseQuorum,
-      ),
-    ),
-    ownView: ofController(() => ({
-      ask: {
-        kind: "read",
-        script: `line=; [ -r ${state} ] && read -r line <${state}; [ "$line" ] && echo "$line" || echo closed`,
-      },
-      parse: parseOwnView,
-    })),
+    onDisk: isBroker ? onDiskProbe(site) : notAsked("kafka/no-broker"),
     liveness: { ask: { kind: "read", script: livenessScript(process) }, parse: parseLiveness },
+    usage: usageProbe(process),
     activity: activityProbe(process, port),
     keeper: keeperProbe(control),
+  };
+}
+
+/** Consumer groups and transactions. */
+function clientProbes(site: KafkaSite) {
+  const { nodeId } = site.settings;
+  const seldom = askerOf(site, groupsEveryMs);
+  const ofEvery = <T>(request: KafkaCall["request"], list: KafkaList, parse: (text: string) => T): Probe<T> =>
+    seldom({ request, body: {}, ofEvery: list }, parse);
+  return {
+    groups: seldom({ request: "ListGroups", body: {} }, parseGroups),
+    committed: ofEvery("OffsetFetch", { group: "all" }, parseCommitted),
+    assigned: ofEvery("DescribeGroups", { group: "classic" }, parseAssigned),
+    assignedByBroker: ofEvery("ConsumerGroupDescribe", { group: "consumer" }, parseAssignedByBroker),
+    ends: ofEvery("ListOffsets", { partitionLedBy: nodeId }, parseEnds),
+    openWrites: ofEvery("DescribeProducers", { partitionHeldBackOn: nodeId }, parseOpenWrites),
+    transactions: ofEvery("DescribeTransactions", { transaction: "unfinished" }, parseTransactions),
+    idleProducers: seldom(
+      { request: "ListTransactions", body: { stateFilters: ended }, wanted: wantedOfIdle },
+      parseIdleProducers,
+    ),
+  };
+}
+
+/** What tells of partitions without a leader costs nothing while there are none. */
+function offlineProbes(site: KafkaSite): Pick<KafkaProbes, "eligible" | "ownEnds" | "checkpoint"> {
+  const { nodeId } = site.settings;
+  const ofOffline = <T>(
+    request: KafkaCall["request"],
+    parse: (text: string) => T,
+    isNeeded: (told: Layout) => boolean,
+  ): Probe<T> => ({
+    ...askerOf(site, settingsEveryMs)({ request, body: {}, ofEvery: { partition: "offline" } }, parse),
+    isNeeded: ({ layout }: Readings<KafkaProbes>) => layout.kind === "value" && isNeeded(layout.value),
+  });
+  return {
+    // All tell the same of it, and each would first list every partition there is: three are enough.
+    eligible: ofOffline(
+      "DescribeTopicPartitions",
+      parseEligible,
+      ({ brokers, partitions }) =>
+        brokers.slice(0, 3).some(({ id }) => id === nodeId) && partitions.some(({ leader }) => leader < 0),
+    ),
+    ownEnds: ofOffline("ListOffsets", parseEnds, ({ partitions }) =>
+      partitions.some(({ leader, replicas }) => leader < 0 && replicas.includes(nodeId)),
+    ),
+    checkpoint: {
+      ask: { kind: "read", script: checkpointScript(logDirectoriesOf(site)) },
+      parse: parseCheckpoint,
+      everyMs: groupsEveryMs,
+      // Not of one that hangs: its disk may, and the shell would with it.
+      isNeeded: ({ liveness }: Readings<KafkaProbes>) =>
+        site.settings.isBroker && liveness.kind === "value" && liveness.value.kind === "not-running",
+    },
+  };
+}
+
+function controllerProbes(site: KafkaSite): Pick<KafkaProbes, "quorum" | "ownView"> {
+  const { controllerPort, dataDirectory } = site.settings;
+  if (controllerPort === 0)
+    return { quorum: notAsked("kafka/no-controller"), ownView: notAsked("kafka/no-controller") };
+  const body = { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] };
+  const state = quote([`${dataDirectory}/__cluster_metadata-0/quorum-state`]);
+  const script = `line=; [ -r ${state} ] && read -r line <${state}; [ "$line" ] && echo "$line" || echo closed`;
+  return {
+    quorum: ask(controllerCall(site, { request: "DescribeQuorum", body }), parseQuorum),
+    ownView: { ask: { kind: "read", script }, parse: parseOwnView },
   };
 }

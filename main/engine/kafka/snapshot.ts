@@ -5,16 +5,22 @@ import type { MemberReadings } from "../engine";
 import type { Keeper } from "../shared/keeper";
 import { notServing, unknownAmong, type NotServing } from "../shared/member-process";
 import { keepsRestarting, type Liveness } from "../shared/process-liveness";
-import { toldByMost } from "../shared/told-by-most";
+import { toldByMajority, toldByMost } from "../shared/told-by-most";
 import type { Voting } from "../shared/voting";
+import { written, type Offsets } from "./group-answers";
 import { groupsIn, type Group } from "./groups";
 import { isSamePartition, nameOfPartition } from "./answers";
+import { offlineIn, type Offline } from "./offline";
+import type { DirectoryOnDisk } from "./on-disk";
 import { heldByEach, holdsNothing, type Held, type JudgedPartition } from "./partitions";
 import type { KafkaProbes } from "./probes";
 import type { Configs, Layout, LogDirectory, Moving, OwnView, Quorum, Served, Throttle } from "./answers";
+import { racksOf, type Racks } from "./racks";
 import type { KafkaSite, kafkaSettings } from "./settings";
 import type { OpenWrite } from "./transaction-answers";
 import { openTransactionsIn, type OpenTransaction } from "./transactions";
+import { perSecond, readFromDisk, type Usage } from "./usage";
+import type { Versions } from "./versions";
 
 /** What a server is now. A fenced broker runs and answers, and the controllers have taken it out of service. */
 export type Standing = { readonly kind: "broker" | "controller" | "combined" | "fenced" } | NotServing;
@@ -35,9 +41,16 @@ export interface Server {
   /** It told so at the look before. */
   readonly wasMoving: boolean;
   readonly directories: Reading<readonly LogDirectory[]>;
+  readonly onDisk: Reading<readonly DirectoryOnDisk[]>;
   readonly groupReadings: readonly Reading<unknown>[];
   readonly openWrites: Reading<readonly OpenWrite[]>;
   readonly transactionReadings: readonly Reading<unknown>[];
+  readonly ends: Reading<Offsets>;
+  /** Written to the partitions that it leads; null until two readings tell. */
+  readonly messagesPerSecond: number | null;
+  readonly usage: Reading<Usage>;
+  readonly diskReadBytesPerSecond: number | null;
+  readonly versions: Reading<Versions>;
   readonly ownView: Reading<OwnView>;
   readonly liveness: Reading<Liveness>;
   readonly keeper: Reading<Keeper>;
@@ -51,6 +64,8 @@ export interface KafkaSnapshot {
   /** As most brokers tell it that keep up with a leading controller; null where none of these tells: the others would tell of the past. */
   readonly layout: { readonly brokers: Layout["brokers"]; readonly from: Server } | null;
   readonly partitions: readonly JudgedPartition[];
+  readonly offline: readonly Offline[];
+  readonly racks: Racks | null;
   readonly held: ReadonlyMap<number, Held>;
   readonly groups: readonly Group[];
   readonly transactions: readonly OpenTransaction[];
@@ -60,7 +75,7 @@ type Readings = MemberReadings<typeof kafkaSettings, KafkaProbes>;
 
 export function snapshotKafka(members: readonly Readings[]): KafkaSnapshot {
   const quorum = quorumIn(members);
-  const told = quorum === null ? null : bestLayout(members, quorum);
+  const told = quorum === null ? layoutByZooKeeper(members) : bestLayout(members, quorum);
   const inService = told === null ? null : new Set(told.layout.brokers.map(({ id }) => id));
   const servers = members.map((one) => serverOf(one, inService));
   const from = servers.find(({ member }) => member === told?.member);
@@ -70,6 +85,8 @@ export function snapshotKafka(members: readonly Readings[]): KafkaSnapshot {
     quorum,
     layout: told === null || from === undefined ? null : { brokers: told.layout.brokers, from },
     partitions,
+    offline: offlineIn(members, partitions, inService ?? new Set()),
+    racks: told === null ? null : racksOf(told.layout.brokers, partitions),
     held: heldByEach(partitions, inService ?? new Set()),
     groups: groupsIn(members),
     transactions: openTransactionsIn(members, inService, partitions),
@@ -106,6 +123,24 @@ function bestLayout(
   return toldByMost(upToDate.map((says) => ({ says, text: String(firstAlike(says)), epoch: 0 })));
 }
 
+/** With ZooKeeper one broker is the controller and tells the others: it is believed where it says so itself, and most that answer do. */
+function layoutByZooKeeper(members: readonly Readings[]): ReturnType<typeof bestLayout> {
+  const brokers = members.filter(({ site }) => site.settings.usesZooKeeper);
+  const namedBy = ({ readings: { served } }: Readings): readonly string[] =>
+    served.kind === "value" ? [String(served.value.leader)] : [];
+  const named = toldByMajority(brokers.flatMap(namedBy));
+  const controller = brokers.find((one) => String(one.site.settings.nodeId) === named && namedBy(one)[0] === named);
+  const layout = controller?.readings.layout;
+  return controller === undefined || layout?.kind !== "value"
+    ? null
+    : { member: controller.site.member, layout: layout.value };
+}
+
+export function usesZooKeeper({ servers, quorum }: KafkaSnapshot): boolean {
+  // After a migration a retired broker may still be kept here.
+  return quorum === null && servers.some(({ site }) => site.settings.usesZooKeeper);
+}
+
 function isSameLayout(one: Layout, other: Layout): boolean {
   return (
     one.partitions.length === other.partitions.length &&
@@ -140,7 +175,9 @@ function serverOf({ site, reachability, readings, previous }: Readings, inServic
     ...readings,
     wasMoving: previous?.moving.kind !== "value" || previous.moving.value.size > 0,
     groupReadings: [readings.groups, readings.committed, readings.ends, readings.assigned, readings.assignedByBroker],
-    transactionReadings: [readings.openWrites, readings.transactions],
+    transactionReadings: [readings.openWrites, readings.transactions, readings.idleProducers],
+    messagesPerSecond: perSecond(previous?.ends, readings.ends, written),
+    diskReadBytesPerSecond: perSecond(previous?.usage, readings.usage, readFromDisk),
     keepsRestarting: keepsRestarting(previous?.liveness, readings.liveness),
   };
 }

@@ -1,38 +1,11 @@
-/** A broker in service that partitions may be on. */
-export interface Place {
-  readonly id: number;
-  readonly rack: string | null;
-  /** What may still be laid on its disks. */
-  readonly roomBytes: number;
-}
-
-export interface Placed {
-  readonly topic: string;
-  readonly index: number;
-  /** The first is the preferred leader. */
-  readonly replicas: readonly number[];
-  /** Of one copy. */
-  readonly bytes: number;
-}
-
-export interface Move extends Placed {
-  readonly to: readonly number[];
-}
+import type { Partition } from "./answers";
+import { Board, mostApart, mostMoves, type Move, type Place, type Placed } from "./board";
 
 export interface Spread {
   readonly moves: readonly Move[];
   /** What no other broker can take; more moves than fit into one run are no such thing. */
   readonly stuck: readonly Placed[];
 }
-
-/** Of one run: a person has to be able to read what it does, and the rest is for the next one. */
-export const mostMoves = 500;
-
-/** Brokers that differ by less than this share of the mean are alike: moving data for it is not worth it. */
-const alike = 0.1;
-
-const mostApart = (counts: readonly number[]): number =>
-  Math.max(1, (alike * counts.reduce((sum, count) => sum + count, 0)) / counts.length);
 
 /** Pure. Whether some broker has more replicas, or more to lead, than another one by more than is worth bothering about. */
 export function isUneven(partitions: readonly Pick<Placed, "replicas">[], places: readonly Place[]): boolean {
@@ -72,14 +45,31 @@ export function emptied(partitions: readonly Placed[], places: readonly Place[],
 }
 
 /**
- * Pure. Gives every broker as many replicas as the others, a new one too, and then as many to lead. Few moves: only from brokers with more than
+ * Pure. Racks first; then gives every broker as many replicas as the others, a new one too, and then as many to lead. Few moves: only from brokers with more than
  * most to those with fewer, and of the topic that is spread worst.
  */
-export function evened(partitions: readonly Placed[], places: readonly Place[]): Spread {
+export function evened(partitions: readonly Placed[], places: readonly Place[], mayShareRacks = true): Spread {
   const board = new Board(partitions, places);
+  if (mayShareRacks) for (const placed of partitions) board.spreadOverRacks(placed);
   board.evenReplicas();
   board.evenLeaders(() => true);
   return { moves: board.moves(), stuck: [] };
+}
+
+/** Pure. Puts a broker last wherever it leads or is to; of the other replicas in sync the one that has fewest to lead comes first. */
+export function demoted(partitions: readonly Partition[], broker: number): readonly Move[] {
+  const led = new Map<number, number>();
+  const ledBy = (id: number): number => led.get(id) ?? 0;
+  for (const { leader } of partitions) led.set(leader, ledBy(leader) + 1);
+  return partitions.flatMap(({ topic, index, leader, replicas, inSync }) => {
+    if (leader !== broker && replicas[0] !== broker) return [];
+    const able = replicas.filter((id) => id !== broker && inSync.includes(id));
+    const [heir] = able[0] === replicas[0] ? able : able.sort((one, other) => ledBy(one) - ledBy(other));
+    if (heir === undefined) return [];
+    led.set(heir, ledBy(heir) + 1);
+    const to = [heir, ...replicas.filter((id) => id !== heir && id !== broker), broker];
+    return [{ topic, index, replicas, bytes: 0, to }];
+  });
 }
 
 /** Sizes change from one look to the next, and the same plan is to come of both: to a power of two they seldom do. */
@@ -112,191 +102,4 @@ export function relieved(partitions: readonly Placed[], places: readonly Place[]
     left -= bytes;
   }
   return { moves: board.moves(), stuck: [] };
-}
-
-const replaced = (replicas: readonly number[], giver: number, taker: number): readonly number[] =>
-  replicas.map((id) => (id === giver ? taker : id));
-
-/** One broker leaves the lead of a partition to another. */
-interface Handover {
-  readonly placed: Placed;
-  readonly from: number;
-  readonly to: number;
-}
-
-/** Where everything is while a plan is made. */
-class Board {
-  private readonly held = new Map<number, Map<string, Set<Placed>>>();
-  private readonly counts = new Map<number, number>();
-  private readonly led = new Map<number, number>();
-  private readonly now = new Map<Placed, readonly number[]>();
-  private readonly room: Map<number, number>;
-  private readonly racks: ReadonlyMap<number, string> | null;
-  private readonly mostRacks: number;
-
-  constructor(
-    partitions: readonly Placed[],
-    private readonly places: readonly Place[],
-  ) {
-    this.room = new Map(places.map(({ id, roomBytes }) => [id, roomBytes]));
-    // Kafka itself looks at racks only where every broker has one.
-    const racks = places.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack] as const]));
-    this.racks = racks.length === places.length ? new Map(racks) : null;
-    this.mostRacks = new Set(racks.map(([, rack]) => rack)).size;
-    for (const placed of partitions) {
-      for (const id of placed.replicas) this.count(placed, id, 1);
-      this.lead(placed.replicas[0], 1);
-    }
-  }
-
-  on(broker: number): readonly Placed[] {
-    return [...(this.held.get(broker)?.values() ?? [])].flatMap((partitions) => [...partitions]);
-  }
-
-  ofTopic(broker: number, topic: string): number {
-    return this.held.get(broker)?.get(topic)?.size ?? 0;
-  }
-
-  fewer(one: Place, other: Place): number {
-    return this.countOf(one.id) - this.countOf(other.id) || one.id - other.id;
-  }
-
-  movedCount(): number {
-    return this.now.size;
-  }
-
-  isMoved(placed: Placed): boolean {
-    return this.now.has(placed);
-  }
-
-  moves(): readonly Move[] {
-    return [...this.now]
-      .map(([placed, to]) => ({ ...placed, to }))
-      .filter(({ replicas, to }) => replicas.some((id, at) => id !== to[at]))
-      .sort((one, other) => one.topic.localeCompare(other.topic) || one.index - other.index);
-  }
-
-  /**
-   * It has no replica of it yet, has room for one, and the partition is on as many racks as before, or on all there are: the rack of a dead broker
-   * is not known and counts as one more.
-   */
-  mayTake(placed: Placed, giver: number, taker: number): boolean {
-    const replicas = this.replicasOf(placed);
-    if (replicas.includes(taker) || (this.room.get(taker) ?? 0) < placed.bytes) return false;
-    const least = Math.min(this.rackCount(replicas), this.mostRacks);
-    return this.racks === null || this.rackCount(replaced(replicas, giver, taker)) >= least;
-  }
-
-  give(placed: Placed, giver: number, taker: number): void {
-    const replicas = this.replicasOf(placed);
-    this.place(placed, replaced(replicas, giver, taker));
-    this.count(placed, giver, -1);
-    this.count(placed, taker, 1);
-    this.room.set(taker, (this.room.get(taker) ?? 0) - placed.bytes);
-  }
-
-  evenReplicas(): void {
-    this.even(
-      (id) => this.countOf(id),
-      (giver, taker) => {
-        const found = this.worstSpread(giver, taker);
-        if (found !== null) this.give(found, giver, taker);
-        return found !== null;
-      },
-    );
-  }
-
-  /** Of the topic that the one has most more of than the other, the first partition that may go. */
-  private worstSpread(giver: number, taker: number): Placed | null {
-    let found: Placed | null = null;
-    let greatest = -Infinity;
-    for (const [topic, partitions] of this.held.get(giver) ?? []) {
-      const excess = partitions.size - this.ofTopic(taker, topic);
-      if (excess <= greatest) continue;
-      for (const placed of partitions) {
-        if (!this.mayTake(placed, giver, taker)) continue;
-        found = placed;
-        greatest = excess;
-        break;
-      }
-    }
-    return found;
-  }
-
-  /** By the order of the replicas alone, which moves no data. */
-  evenLeaders(isAmong: (placed: Placed) => boolean): void {
-    this.even(
-      (id) => this.led.get(id) ?? 0,
-      (giver, taker) => {
-        const way = this.wayOfLead(giver, taker, isAmong);
-        for (const { placed, from, to } of way) {
-          const others = this.replicasOf(placed).slice(1);
-          this.place(placed, [to, ...others.map((id) => (id === to ? from : id))]);
-        }
-        return way.length > 0;
-      },
-    );
-  }
-
-  /** Through other brokers where the two have no partition in common: each of those gives as many as it gets. */
-  private wayOfLead(giver: number, taker: number, isAmong: (placed: Placed) => boolean): readonly Handover[] {
-    const reached = new Map<number, Handover | null>([[giver, null]]);
-    for (const from of reached.keys()) {
-      if (from === taker) break;
-      for (const placed of this.on(from)) {
-        const [leader, ...others] = this.replicasOf(placed);
-        if (leader !== from || !isAmong(placed)) continue;
-        for (const to of others) if (!reached.has(to)) reached.set(to, { placed, from, to });
-      }
-    }
-    const way: Handover[] = [];
-    for (let last = reached.get(taker) ?? null; last !== null; last = reached.get(last.from) ?? null) way.push(last);
-    return way;
-  }
-
-  /** Lets who has most give to who has fewest, until all are alike or nothing may move. */
-  private even(countOf: (id: number) => number, give: (giver: number, taker: number) => boolean): void {
-    const ids = this.places.map(({ id }) => id);
-    const most = mostApart(ids.map(countOf));
-    const exhausted = new Set<number>();
-    while (this.movedCount() < mostMoves) {
-      const ranked = ids.toSorted((one, other) => countOf(one) - countOf(other) || one - other);
-      const giver = ranked.findLast((id) => !exhausted.has(id));
-      if (giver === undefined) return;
-      const takers = ranked.filter((taker) => countOf(giver) - countOf(taker) > most);
-      if (!takers.some((taker) => give(giver, taker))) exhausted.add(giver);
-    }
-  }
-
-  private place(placed: Placed, to: readonly number[]): void {
-    this.lead(this.replicasOf(placed)[0], -1);
-    this.lead(to[0], 1);
-    this.now.set(placed, to);
-  }
-
-  private replicasOf(placed: Placed): readonly number[] {
-    return this.now.get(placed) ?? placed.replicas;
-  }
-
-  private countOf(broker: number): number {
-    return this.counts.get(broker) ?? 0;
-  }
-
-  private rackCount(replicas: readonly number[]): number {
-    return new Set(replicas.map((id) => this.racks?.get(id))).size;
-  }
-
-  private lead(broker: number | undefined, change: number): void {
-    if (broker !== undefined) this.led.set(broker, (this.led.get(broker) ?? 0) + change);
-  }
-
-  private count(placed: Placed, broker: number, change: 1 | -1): void {
-    const topics = this.held.get(broker) ?? new Map<string, Set<Placed>>();
-    const partitions = topics.get(placed.topic) ?? new Set<Placed>();
-    this.held.set(broker, topics);
-    topics.set(placed.topic, partitions);
-    if (change === 1) partitions.add(placed);
-    else partitions.delete(placed);
-    this.counts.set(broker, this.countOf(broker) + change);
-  }
 }

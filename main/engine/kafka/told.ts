@@ -11,5 +11,5 @@ export function toldOf(found: readonly Pick<Partition, "topic" | "index">[]): {
   readonly count: number;
   readonly partitions: string;
 } {
-  return { count: found.length, partitions: firstOf(found.map(nameOfPartition)) };
+  return { count: found.length, partitions: firstOf(found.slice(0, mostNamed + 1).map(nameOfPartition)) };
 }

@@ -1,24 +1,44 @@
 import { sentence } from "../../../contract/sentence";
 import type { Tolerance } from "../../../contract/tolerance";
 import { votingTolerance } from "../shared/voting";
-import { controllersOf, kafkaVoting, type KafkaSnapshot } from "./snapshot";
+import type { Racks } from "./racks";
+import { controllersOf, kafkaVoting, usesZooKeeper, type KafkaSnapshot } from "./snapshot";
 
 /** What may still fail before the controllers have no majority, and before some partition takes no writes that wait for all replicas. */
 export function kafkaTolerance(snapshot: KafkaSnapshot): readonly Tolerance[] {
   const ofControllers = controllersOf(snapshot).map(({ quorum }) => quorum.evidence.id);
-  const { layout, partitions } = snapshot;
+  const { layout, partitions, racks } = snapshot;
   const isWhole = partitions.every(({ least }) => least !== null);
-  const judged = partitions.map(({ inSync, least }) => ({ least: least ?? 0, has: inSync.length }));
+  const judged = partitions.map(({ inSync, least, leader }) => ({
+    least: least ?? 0,
+    has: leader < 0 ? 0 : inSync.length,
+  }));
   const [weakest] = isWhole ? judged.sort((one, other) => one.has - one.least - (other.has - other.least)) : [];
+  const evidence = layout === null ? [] : [layout.from.layout.evidence.id, layout.from.configs.evidence.id];
   return [
-    ...votingTolerance("kafka", kafkaVoting, snapshot, ofControllers),
+    ...(usesZooKeeper(snapshot) ? [] : votingTolerance("kafka", kafkaVoting, snapshot, ofControllers)),
     {
       object: sentence("kafka/tolerance.writes"),
       needs: weakest?.least ?? 0,
       has: weakest?.has ?? null,
       tolerates: weakest === undefined ? null : weakest.has - weakest.least,
       limitingDomain: null,
-      evidence: layout === null ? [] : [layout.from.layout.evidence.id, layout.from.configs.evidence.id],
+      evidence,
     },
+    ...(racks === null ? [] : [rackTolerance(racks, evidence)]),
   ];
+}
+
+/** Beside the others, which count servers. */
+function rackTolerance({ count, tolerates }: Racks, evidence: Tolerance["evidence"]): Tolerance {
+  const [needs, has] = tolerates === null ? [0, null] : [count - tolerates, count];
+  return {
+    object: sentence("kafka/tolerance.racks"),
+    needs,
+    has,
+    tolerates,
+    limitingDomain: null,
+    evidence,
+    isAside: true,
+  };
 }

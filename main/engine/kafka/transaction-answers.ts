@@ -1,5 +1,3 @@
-import { sentence } from "../../../contract/sentence";
-import { NotThere } from "../../probe/probe";
 import { answered, refuse, nameOfPartition } from "./answers";
 
 /** A transaction as the leader of one partition knows it, which is not told how it ends until somebody writes that there. */
@@ -7,6 +5,9 @@ export interface OpenWrite {
   readonly topic: string;
   readonly index: number;
   readonly producerId: number;
+  readonly producerEpoch: number;
+  /** Of the coordinator that wrote the last end; -1 where none did yet. */
+  readonly coordinatorEpoch: number;
   readonly startOffset: number;
   /** By the clock of the producer. */
   readonly lastWrittenAt: number;
@@ -30,6 +31,8 @@ export function parseOpenWrites(text: string): readonly OpenWrite[] {
             topic: topic.text("name"),
             index: partition.count("partitionIndex"),
             producerId: producer.count("producerId"),
+            producerEpoch: producer.number("producerEpoch"),
+            coordinatorEpoch: producer.number("coordinatorEpoch"),
             startOffset: producer.count("currentTxnStartOffset"),
             lastWrittenAt: producer.number("lastTimestamp"),
           }));
@@ -69,12 +72,11 @@ export function parseTransactions(text: string): readonly Transaction[] {
     });
 }
 
-/** `DescribeConfigs` of the broker itself: for how long a transaction may stay open before its coordinator aborts it. */
-export function parseLongestTransaction(text: string): number {
-  const [broker] = answered("how long transactions may last", text).objects("results");
-  if (broker === undefined) throw new NotThere(sentence("probe/not-told"));
-  refuse(broker);
-  const value = Number(broker.objects("configs")[0]?.textOrNull("value"));
-  if (!(value > 0)) throw new NotThere(sentence("probe/not-told"));
-  return value;
+/**
+ * `ListTransactions` of those that have ended: `{"errorCode":0,"transactionStates":[{"transactionalId":"billing-1","producerId":7}]}`. A coordinator
+ * remembers a producer for days after that. Gives its name by its number.
+ */
+export function parseIdleProducers(text: string): ReadonlyMap<number, string> {
+  const told = answered("the producers without an open transaction", text).objects("transactionStates");
+  return new Map(told.map((one) => [one.count("producerId"), one.text("transactionalId")]));
 }

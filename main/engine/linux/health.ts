@@ -35,7 +35,7 @@ function each<D extends DoubtfulDetection>(
 }
 
 /** Kernels and boot loaders lie there, and nothing of any engine's: a full one stops an upgrade and no service. */
-function isForBooting(mountedOn: string): boolean {
+export function isForBooting(mountedOn: string): boolean {
   return /^\/(?:boot|efi)(?:\/|$)/.test(mountedOn);
 }
 

@@ -1,12 +1,12 @@
 import type { Figure } from "../../../contract/figure";
-import { sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/sentence";
 import type { NamedFigure } from "../../../contract/health";
 import { defineEngine, checkBy } from "../engine";
 import { figureOf, known, missing, nothing } from "../shared/figure-of";
-import { linuxHealth } from "./health";
+import { isForBooting, linuxHealth } from "./health";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
-import { linuxProbes } from "./probes";
+import { linuxProbes, type FileSystem } from "./probes";
 import { clockOffsetMs, snapshotHosts, type Host } from "./snapshot";
 
 /** The hosts themselves, read for every cluster beside its engine. */
@@ -41,6 +41,7 @@ function figuresOf(host: Host): readonly NamedFigure[] {
     {
       name: "linux/figure.cpu",
       charted: "ratio",
+      notableRise: 0.3,
       figure:
         host.cpuBusyRatio !== null
           ? known(host.cpuBusyRatio, "ratio", pulseId)
@@ -55,8 +56,17 @@ function figuresOf(host: Host): readonly NamedFigure[] {
       charted: "ratio",
       figure: figureOf(host.pulse, "ratio", (pulse) => 1 - pulse.memoryAvailableBytes / pulse.memoryTotalBytes),
     },
-    { name: "linux/figure.load", charted: "count", figure: figureOf(host.pulse, "count", (pulse) => pulse.load1) },
-    { name: "linux/figure.fullestDisk", figure: figureOf(host.facts, "ratio", (facts) => fullest(facts.fileSystems)) },
+    {
+      name: "linux/figure.load",
+      charted: "count",
+      notableRise: 8,
+      figure: figureOf(host.pulse, "count", (pulse) => pulse.load1),
+    },
+    {
+      name: "linux/figure.fullestDisk",
+      fillsUp: true,
+      figure: figureOf(host.facts, "ratio", (facts) => fullest(facts.fileSystems)),
+    },
     {
       name: "linux/figure.clockOffset",
       figure: figureOf(host.facts, "duration", () => {
@@ -66,8 +76,8 @@ function figuresOf(host: Host): readonly NamedFigure[] {
         return Math.abs(offsetMs) > uncertainMs ? offsetMs : nothing(sentence("linux/clock-agrees", { uncertainMs }));
       }),
     },
-    { name: "linux/figure.ioStalled", figure: stalledFigure(host, "io") },
-    { name: "linux/figure.memoryStalled", figure: stalledFigure(host, "memory") },
+    { name: "linux/figure.ioStalled", notableRise: 0.2, figure: stalledFigure(host, "io") },
+    { name: "linux/figure.memoryStalled", notableRise: 0.1, figure: stalledFigure(host, "memory") },
     { name: "linux/figure.uptime", figure: figureOf(host.pulse, "duration", (pulse) => pulse.uptimeMs) },
   ];
 }
@@ -76,9 +86,9 @@ function stalledFigure({ kernel }: Host, part: "io" | "memory"): Figure {
   return figureOf(kernel, "ratio", ({ stalled }) => stalled[part] ?? sentence("linux/no-pressure"));
 }
 
-function fullest(
-  systems: readonly { usedBytes: number; availableBytes: number }[],
-): number | ReturnType<typeof sentence> {
-  if (systems.length === 0) return sentence("linux/no-file-systems");
-  return Math.max(...systems.map((system) => system.usedBytes / Math.max(1, system.usedBytes + system.availableBytes)));
+/** Of those that grow with the data: a full `/boot` stays as it is, and would hide them from the forecast, which follows this figure. */
+function fullest(systems: readonly FileSystem[]): number | Sentence {
+  const kept = systems.filter(({ mountedOn }) => !isForBooting(mountedOn));
+  if (kept.length === 0) return sentence("linux/no-file-systems");
+  return Math.max(...kept.map((system) => system.usedBytes / Math.max(1, system.usedBytes + system.availableBytes)));
 }

@@ -197,6 +197,8 @@ export interface ClusterSettings {
   readonly retryTimeoutMs: number;
   readonly allowedLagBytes: number;
   readonly isSynchronous: boolean;
+  /** `synchronous_mode` as it is set, to be written back; null where it is not. */
+  readonly synchronousMode: boolean | string | null;
   /** How many replicas synchronous mode keeps synchronous; it takes fewer where there are not as many. */
   readonly synchronousCount: number;
   readonly isStrict: boolean;
@@ -218,6 +220,7 @@ export function parseSettings(text: string): ClusterSettings {
     retryTimeoutMs: seconds("retry_timeout", 10),
     allowedLagBytes: countOrNull(body, "maximum_lag_on_failover") ?? 1_048_576,
     isSynchronous: isOn(body, "synchronous_mode"),
+    synchronousMode: body.has("synchronous_mode") ? asSet(body, "synchronous_mode") : null,
     synchronousCount: countOrNull(body, "synchronous_node_count") ?? 1,
     isStrict: isOn(body, "synchronous_mode_strict"),
     isFailsafe: isOn(body, "failsafe_mode"),
@@ -228,10 +231,15 @@ export function parseSettings(text: string): ClusterSettings {
 
 /** People write `true`, `on`, and from 4.0 `quorum`. */
 function isOn(object: JsonObject, name: string): boolean {
+  const value = asSet(object, name);
+  return typeof value === "string" ? !["off", "false", "no"].includes(value) : value;
+}
+
+function asSet(object: JsonObject, name: string): boolean | string {
   try {
     return object.flag(name);
   } catch (error) {
-    if (error instanceof ParseError) return !["off", "false", "no"].includes(object.textOrNull(name) ?? "off");
+    if (error instanceof ParseError) return object.text(name);
     throw error;
   }
 }

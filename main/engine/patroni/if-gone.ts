@@ -2,7 +2,7 @@ import type { IfGone } from "../../../contract/tolerance";
 import { sentence } from "../../../contract/sentence";
 import { successionIfGone } from "../shared/succession";
 import { candidatesOf, mayBeCandidates } from "./candidates";
-import { answering, isPaused, soleLeader, undetermined, type PatroniSnapshot } from "./snapshot";
+import { answering, isPaused, lagBytes, memberIn, soleLeader, undetermined, type PatroniSnapshot } from "./snapshot";
 import { storeSaid } from "./store";
 
 /** As Patroni would act now; without its store it would not, and that is the greater trouble. */
@@ -17,9 +17,13 @@ export function patroniIfGone(snapshot: PatroniSnapshot, ended: ReadonlySet<stri
   const mayBecome = isSynchronous && copies.filter(isLeft).length > 1;
   const mayMiss = mayBecome || undetermined(snapshot).length > 0 || mayBeCandidates(snapshot).length > 0;
   const paused = sentence("patroni/gone.paused", { heir: heirs[0] ?? "" });
+  const lagBytesOf = (heir: string): number | null => {
+    const one = memberIn(snapshot, heir);
+    return one === null ? null : lagBytes(snapshot, one);
+  };
   const told = successionIfGone(
     "patroni",
-    { leader: leader.member, copies, heirs, mayMiss },
+    { leader: leader.member, copies, heirs, mayMiss, lagBytesOf, waitedMs: snapshot.settings?.ttlMs },
     isPaused(snapshot) ? { level: "watch", outcome: paused } : null,
   );
   if (!isSynchronous || !isStrict || mayMiss) return told;

@@ -11,11 +11,13 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { patroniProbes } from "./probes";
 import { failover } from "./recovery/failover";
+import { fenceOldLeader } from "./recovery/fence";
 import { patroniJudges } from "./recovery/judges";
 import { pause, resume } from "./recovery/pause";
 import { reinitializeReplica } from "./recovery/reinitialize";
 import { endSecondPrimary, restartPatroni } from "./recovery/restart-patroni";
 import { restartMember } from "./recovery/restart-server";
+import { rollingRestart, rollingRestartOfPatroni } from "./recovery/rolling-restart";
 import { synchronousOff, synchronousOn } from "./recovery/synchronous";
 import { switchover } from "./recovery/switchover";
 import { patroniSettings } from "./settings";
@@ -47,7 +49,10 @@ export const patroni = defineEngine({
     resume,
     reinitializeReplica,
     restartMember,
+    rollingRestart,
+    rollingRestartOfPatroni,
     restartPatroni,
+    fenceOldLeader,
     endSecondPrimary,
   ],
   judge: checkBy(patroniJudges),

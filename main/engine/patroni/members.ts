@@ -3,6 +3,7 @@ import type { NamedFigure } from "../../../contract/health";
 import { sentence } from "../../../contract/sentence";
 import type { EngineMember } from "../engine";
 import { figureOf, known, missing, none } from "../shared/figure-of";
+import { notableRise } from "../shared/notable-rise";
 import { hitRatio } from "../shared/postgresql-server/blocks";
 import type { MemberStatus } from "./answers";
 import type { ServerState } from "./server";
@@ -59,11 +60,22 @@ function figuresOf(member: PatroniMember, snapshot: PatroniSnapshot): readonly N
     { name: "patroni/figure.state", figure: of("text", ({ state }) => state) },
     { name: "patroni/figure.takesWrites", figure: writesFigure(member) },
     { name: "patroni/figure.timeline", figure: timelineFigure(member) },
-    { name: "patroni/figure.lag", charted: "bytes", figure: lagFigure(member, snapshot) },
-    { name: "patroni/figure.notReplayed", charted: "bytes", figure: notReplayedFigure(member) },
+    {
+      name: "patroni/figure.lag",
+      charted: "bytes",
+      notableRise: notableRise.lagBytes,
+      figure: lagFigure(member, snapshot),
+    },
+    {
+      name: "patroni/figure.notReplayed",
+      charted: "bytes",
+      notableRise: notableRise.lagBytes,
+      figure: notReplayedFigure(member),
+    },
     {
       name: "patroni/figure.connections",
       charted: "count",
+      notableRise: notableRise.connections,
       figure: activityFigure(member, ({ connectionCount }) => connectionCount),
     },
     {
@@ -73,6 +85,7 @@ function figuresOf(member: PatroniMember, snapshot: PatroniSnapshot): readonly N
     {
       name: "patroni/figure.lockWaits",
       charted: "count",
+      notableRise: notableRise.waiting,
       figure: activityFigure(member, ({ lockWaitCount }) => lockWaitCount),
     },
     { name: "patroni/figure.hitRatio", charted: "ratio", figure: hitRatio(member.server, member.blocks) },

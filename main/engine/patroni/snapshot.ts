@@ -224,6 +224,11 @@ export function receivesFromElsewhere({ status, server, postmaster }: PatroniMem
   return postmaster.kind === "value" && postmaster.value.kind === "running" ? postmaster.value.isReceiving : null;
 }
 
+/** Of its PostgreSQL; null where its host shows none. */
+export function serverPid({ postmaster }: PatroniMember): number | null {
+  return postmaster.kind === "value" && postmaster.value.kind === "running" ? postmaster.value.pid : null;
+}
+
 export function memberIn(snapshot: PatroniSnapshot, name: string): PatroniMember | null {
   return snapshot.members.find(({ member }) => member === name) ?? null;
 }

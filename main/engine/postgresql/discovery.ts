@@ -174,7 +174,7 @@ function settingsOf(
 ): Record<"host" | "otherAddresses" | "dataDirectory" | "binDirectory" | "account" | "logFile", string> & {
   port: number;
 } {
-  const isEverywhere = ["*", "", "0.0.0.0", "::", "localhost"].includes(server.listenAddress);
+  const isEverywhere = ["*", "", "0.0.0.0", "::"].includes(server.listenAddress);
   const { dataDirectory, binDirectory, account, logFile, port } = server;
   const host = isEverywhere ? address : server.listenAddress;
   return {

@@ -2,6 +2,7 @@ import type { IfGone } from "../../../contract/tolerance";
 import { sentence } from "../../../contract/sentence";
 import { successionIfGone } from "../shared/succession";
 import { waitedFor } from "./commits";
+import { failoverForetold } from "./readiness";
 import { heldByPause, mayBePrimary } from "./recovery/judges";
 import { isStreamingFrom, receivedBytes, solePrimary, standbysOf, type Server, type ServersSnapshot } from "./snapshot";
 import { followersOfClones } from "./strangers";
@@ -25,8 +26,7 @@ export function postgresqlIfGone(snapshot: ServersSnapshot, ended: ReadonlySet<s
     heirs,
     mayMiss: snapshot.servers.some((one) => one !== primary && mayBePrimary(one)),
   };
-  const byHand = sentence("postgresql/gone.by-hand", { heir: heirs[0] ?? "" });
-  const told = successionIfGone("postgresql", succession, { level: "watch", outcome: byHand });
+  const told = successionIfGone("postgresql", succession, failoverForetold(snapshot, primary, ended));
   const isEachNeeded = areAllNeeded(snapshot, standbys.length - left.length);
   if (isEachNeeded === false) return told;
   const ofPrimary = told.filter(({ member }) => member === primary.member);

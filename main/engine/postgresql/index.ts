@@ -17,8 +17,11 @@ import { notUnderPatroni } from "./recovery/not-under-patroni";
 import { rejoin } from "./recovery/rejoin";
 import { repoint } from "./recovery/repoint";
 import { restart } from "./recovery/restart";
+import { rollingRestart } from "./recovery/rolling-restart";
 import { rebuild, rewind } from "./recovery/rewind";
 import { commitPrepared, rollBackPrepared } from "./recovery/settle-prepared";
+import { startPrimary } from "./recovery/start-primary";
+import { startStandby } from "./recovery/start-standby";
 import { switchover } from "./recovery/switchover";
 import { postgresqlSettings } from "./settings";
 import { snapshotServers } from "./snapshot";
@@ -42,6 +45,9 @@ export const postgresql = defineEngine({
   logs: postgresqlLogs,
   recoveries: [
     switchover,
+    // Before the failover, which may lose what this does not.
+    startPrimary,
+    startStandby,
     failover,
     failoverOnAttestation,
     rejoin,
@@ -49,6 +55,7 @@ export const postgresql = defineEngine({
     rebuild,
     repoint,
     restart,
+    rollingRestart,
     dropSlot,
     commitPrepared,
     rollBackPrepared,

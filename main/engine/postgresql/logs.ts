@@ -60,6 +60,12 @@ export const postgresqlLogs: EngineLogs<typeof postgresqlSettings> = {
       level: "watch",
       pattern: /terminating walsender process due to replication timeout/,
     },
+    {
+      code: "postgresql/log.link-lost",
+      level: "watch",
+      noticesLoss: true,
+      pattern: /could not receive data from WAL stream: (?!ERROR)|terminating walreceiver due to timeout/,
+    },
     { code: "postgresql/log.recovery-conflict", level: "watch", pattern: /due to conflict with recovery/ },
     { code: "postgresql/log.archive-failed", level: "degraded", pattern: /archive command failed/ },
     {

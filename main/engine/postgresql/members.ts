@@ -3,6 +3,7 @@ import type { NamedFigure } from "../../../contract/health";
 import { sentence } from "../../../contract/sentence";
 import type { EngineMember } from "../engine";
 import { figureOf, known, missing, nothing, type NothingOfTheKind } from "../shared/figure-of";
+import { notableRise } from "../shared/notable-rise";
 import { hitRatio } from "../shared/postgresql-server/blocks";
 import type { Activity, ServerState } from "./probes";
 import { solePrimary, whyNoReceiver, type Server, type ServersSnapshot } from "./snapshot";
@@ -45,22 +46,30 @@ function figuresOf(server: Server, snapshot: ServersSnapshot): readonly NamedFig
       name: "postgresql/figure.timeline",
       figure: figureOf(server.state, "count", (state) => state.timeline ?? whyNoReceiver(state)),
     },
-    { name: "postgresql/figure.lagBytes", charted: "bytes", figure: lagBytes(server, snapshot) },
-    { name: "postgresql/figure.lagTime", charted: "duration", figure: lagTime(server) },
+    {
+      name: "postgresql/figure.lagBytes",
+      charted: "bytes",
+      notableRise: notableRise.lagBytes,
+      figure: lagBytes(server, snapshot),
+    },
+    { name: "postgresql/figure.lagTime", charted: "duration", notableRise: notableRise.lagMs, figure: lagTime(server) },
     {
       name: "postgresql/figure.connections",
       charted: "count",
+      notableRise: notableRise.connections,
       figure: activityFigure(server, "count", (activity) => activity.connectionCount),
     },
     { name: "postgresql/figure.connectionLimit", figure: of("count", (state) => state.maxConnections) },
     {
       name: "postgresql/figure.lockWaits",
       charted: "count",
+      notableRise: notableRise.waiting,
       figure: activityFigure(server, "count", (activity) => activity.lockWaitCount),
     },
     {
       name: "postgresql/figure.idleInTransaction",
       charted: "count",
+      notableRise: notableRise.waiting,
       figure: activityFigure(server, "count", (activity) => activity.idleInTransactionCount),
     },
     {
@@ -75,6 +84,7 @@ function figuresOf(server: Server, snapshot: ServersSnapshot): readonly NamedFig
     {
       name: "postgresql/figure.commitWaits",
       charted: "count",
+      notableRise: notableRise.waiting,
       figure: activityFigure(server, "count", (activity) => activity.commitWaitCount),
     },
     { name: "postgresql/figure.hitRatio", charted: "ratio", figure: hitRatio(server.state, server.blocks) },

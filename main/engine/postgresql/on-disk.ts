@@ -133,8 +133,31 @@ export function parseLiveness(text: string): Liveness {
   };
 }
 
+/**
+ * A promotion begins a timeline and writes its history file before anything else, and whoever follows the promoted one fetches that first. None
+ * is ever removed. Builtins only.
+ */
+export function historyScript(dataDirectory: string): string {
+  return `d=${quote([`${dataDirectory}/pg_wal`])} last=none
+if [ -r "$d" ] && [ -x "$d" ]; then for f in "$d/"????????.history; do [ ! -e "$f" ] || last=\${f##*/}; done; echo "history $last"; else echo closed; fi`;
+}
+
+/**
+ * ```
+ * history 0000000B.history
+ * ```
+ * The latest timeline that a server knows of; `none` on the first.
+ */
+export function parseHistory(text: string): number {
+  if (text.trim() === "closed") throw new NotThere(sentence("postgresql/data-directory-closed"));
+  const found = /^history (?:(none)|([0-9A-F]{8})\.history)$/.exec(text.trim());
+  if (found === null) throw new ParseError("the latest timeline", text);
+  return found[2] === undefined ? 1 : Number.parseInt(found[2], 16);
+}
+
 /** Where the history of a server ends that does not run, by its control file. */
 export interface ControlFile {
+  readonly systemIdentifier: string;
   /** It was shut down in order as a primary, and has written all it had. */
   readonly isShutDown: boolean;
   /** A server that was shut down has nothing behind this checkpoint. */
@@ -153,10 +176,11 @@ export function parseControlFile(text: string): ControlFile {
   // od says on its other stream why it could not read.
   if (text.trim() === "") throw new NotThere(sentence("postgresql/data-directory-closed"));
   const words = text.trim().split(/\s+/);
-  const [, , state, , checkpoint] = words;
+  const [identifier, , state, , checkpoint] = words;
   if (words.length !== 5 || state === undefined || checkpoint === undefined || !words.every(isWord))
     throw new ParseError("the control file", text);
   return {
+    systemIdentifier: BigInt(`0x${identifier}`).toString(),
     isShutDown: Number.parseInt(state.slice(8), 16) === 1,
     checkpointBytes: Number.parseInt(checkpoint, 16),
   };

@@ -8,7 +8,15 @@ import { workColumns, workIn, type Work } from "../shared/postgresql-server/work
 import { controlOf } from "../shared/service-control";
 import { managersProbe } from "./other-managers";
 import { inCommonForm, loginOf, type PostgresqlSite } from "./settings";
-import { type Liveness, livenessScript, parseLiveness, type ControlFile, parseControlFile } from "./on-disk";
+import {
+  historyScript,
+  livenessScript,
+  parseControlFile,
+  parseHistory,
+  parseLiveness,
+  type ControlFile,
+  type Liveness,
+} from "./on-disk";
 
 /** What the sessions of all accounts do. */
 export interface Activity {
@@ -263,6 +271,8 @@ export interface PostgresqlProbes extends ServerProbes, Readonly<Record<string, 
   readonly activity: Probe<ProcessActivity>;
   readonly keeper: Probe<Keeper>;
   readonly controlFile: Probe<ControlFile>;
+  /** The latest timeline that it knows of, its own or that of whom it followed. */
+  readonly latestTimeline: Probe<number>;
   /** Tools that may promote a server by themselves. */
   readonly managers: Probe<readonly string[]>;
 }
@@ -295,6 +305,11 @@ export function postgresqlProbes(asKept: PostgresqlSite): PostgresqlProbes {
         command: { argv: ["od", "-An", "-v", "-tx8", "-N40", `${dataDirectory}/global/pg_control`] },
       },
       parse: parseControlFile,
+      asked: "for-recoveries",
+    },
+    latestTimeline: {
+      ask: { kind: "read", script: historyScript(dataDirectory) },
+      parse: parseHistory,
       asked: "for-recoveries",
     },
     managers: managersProbe,

@@ -34,6 +34,7 @@ export interface Server extends SlotKeeper, Place {
   readonly liveness: Reading<Liveness>;
   readonly keeper: Reading<Keeper>;
   readonly controlFile: Reading<ControlFile>;
+  readonly latestTimeline: Reading<number>;
   readonly managers: Reading<readonly string[]>;
   /** Members that have received something from it since the look before. */
   readonly receivers: readonly string[];

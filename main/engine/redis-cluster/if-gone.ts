@@ -1,8 +1,19 @@
 import type { IfGone } from "../../../contract/tolerance";
 import { sentence } from "../../../contract/sentence";
+import { numberOf } from "../shared/figure-of";
 import { successionIfGone } from "../shared/succession";
+import { lagBytes } from "./members";
 import { showRanges } from "./topology";
-import { isBlind, isEligible, isUnknown, nameOf, type ClusterSnapshot, type Shard } from "./snapshot";
+import {
+  isBlind,
+  isEligible,
+  isUnknown,
+  nameOf,
+  nodeIn,
+  nodeTimeoutMs,
+  type ClusterSnapshot,
+  type Shard,
+} from "./snapshot";
 
 /** A master is replaced by a vote of the other masters, each shard by its own replicas. */
 export function redisClusterIfGone(snapshot: ClusterSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
@@ -28,6 +39,11 @@ function ofShard(
     copies: replicas.filter(({ failure }) => failure === "none").map((one) => nameOf(snapshot, one)),
     heirs: left.filter((one) => isEligible(snapshot, one)).map((one) => nameOf(snapshot, one)),
     mayMiss: left.some((one) => isUnknown(snapshot, one)),
+    lagBytesOf: (heir: string) => {
+      const node = nodeIn(snapshot, heir);
+      return node === null ? null : numberOf(lagBytes(snapshot, node));
+    },
+    waitedMs: nodeTimeoutMs(snapshot),
   };
   const slots = showRanges(master.ranges);
   const unvoted = { level: "critical", outcome: sentence("redis-cluster/gone.no-votes", { slots }) } as const;

@@ -16,6 +16,7 @@ import { giveUpLostSlots } from "./recovery/give-up";
 import { redisClusterJudges } from "./recovery/judges";
 import { moveReplica } from "./recovery/replica";
 import { restartNode, startNode } from "./recovery/restart";
+import { rollingRestart } from "./recovery/rolling-restart";
 import { assignSlots, finishOpenSlots, rebalanceByBytes, rebalanceBySlots } from "./recovery/slots";
 import { redisClusterSettings } from "./settings";
 import { snapshotCluster } from "./snapshot";
@@ -31,6 +32,7 @@ export const redisCluster = defineEngine({
   probes: redisClusterProbes,
   snapshot: snapshotCluster,
   members: redisClusterMembers,
+  drawing: () => ({ figures: ["redis-cluster/figure.slots"], parts: [] }),
   health: redisClusterHealth,
   balance: redisClusterBalance,
   consistency: redisClusterConsistency,
@@ -51,5 +53,6 @@ export const redisCluster = defineEngine({
     rebalanceByBytes,
     forgetNode,
     restartNode,
+    rollingRestart,
   ],
 });

@@ -11,7 +11,10 @@ export const redisClusterLogs: EngineLogs<typeof redisClusterSettings> = {
   sources: serverLogSources,
   timeOf: timeOfServerLine,
   patterns: [
-    of("peer-failed", "degraded", /Marking node \S+ .*as failing \(quorum reached\)|FAIL message received from/),
+    {
+      ...of("peer-failed", "degraded", /Marking node \S+ .*as failing \(quorum reached\)|FAIL message received from/),
+      noticesLoss: true,
+    },
     of("peer-back", "ok", /Clear FAIL state for node/),
     of("state-fail", "critical", /Cluster state changed: fail/),
     of("state-ok", "ok", /Cluster state changed: ok/),

@@ -3,6 +3,7 @@ import type { NamedFigure } from "../../../contract/health";
 import { sentence } from "../../../contract/sentence";
 import type { EngineMember } from "../engine";
 import { figureOf, nothing } from "../shared/figure-of";
+import { notableRise } from "../shared/notable-rise";
 import { lagBehind, lagTime, roleOf, workFigures } from "../shared/redis-server/figures";
 import { nameOfId, nodeById, type ClusterNode, type ClusterSnapshot } from "./snapshot";
 import { countSlots } from "./topology";
@@ -37,8 +38,8 @@ function clusterFigures(snapshot: ClusterSnapshot, node: ClusterNode): readonly 
       figure: own("count", ({ role, ranges }) => (role === "master" ? countSlots(ranges) : null)),
     },
     { name: "redis-cluster/figure.configEpoch", figure: own("count", ({ configEpoch }) => configEpoch) },
-    { name: "redis-cluster/figure.lagBytes", figure: lagBytes(snapshot, node) },
-    { name: "redis-cluster/figure.lagTime", figure: lagTime("redis-cluster", node) },
+    { name: "redis-cluster/figure.lagBytes", notableRise: notableRise.lagBytes, figure: lagBytes(snapshot, node) },
+    { name: "redis-cluster/figure.lagTime", notableRise: notableRise.lagMs, figure: lagTime("redis-cluster", node) },
   ];
 }
 

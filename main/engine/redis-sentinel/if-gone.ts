@@ -1,7 +1,9 @@
 import type { IfGone } from "../../../contract/tolerance";
 import { sentence } from "../../../contract/sentence";
+import { numberOf } from "../shared/figure-of";
 import { isUndetermined } from "../shared/redis-server/server";
 import { successionIfGone } from "../shared/succession";
+import { lagBytes } from "./members";
 import { isBlind, isEligible, replicasOf, soleMaster, watchingSentinels, type SentinelSnapshot } from "./snapshot";
 import { usableCount, votesNeeded } from "./tolerance";
 
@@ -16,11 +18,17 @@ export function redisSentinelIfGone(snapshot: SentinelSnapshot, ended: ReadonlyS
   const replicas = replicasOf(snapshot);
   const left = replicas.filter(({ member }) => !ended.has(member));
   const heirs = left.filter((one) => isEligible(snapshot, one)).map(({ member }) => member);
+  const lags = new Map(left.map((one) => [one.member, numberOf(lagBytes(snapshot, one))]));
+  const waits = snapshot.sentinels.flatMap((one) =>
+    one.master.kind === "value" ? [one.master.value.downAfterMs] : [],
+  );
   const succession = {
     leader: master.member,
     copies: replicas.map(({ member }) => member),
     heirs,
     mayMiss: snapshot.data.some(isUndetermined),
+    lagBytesOf: (heir: string) => lags.get(heir) ?? null,
+    waitedMs: waits.length === 0 ? undefined : Math.max(...waits),
   };
   const unvoted = sentence("redis-sentinel/gone.no-votes", { heir: heirs[0] ?? "" });
   const without = (sentinel: string): number => spareAfter - (ended.has(sentinel) ? 0 : 1);

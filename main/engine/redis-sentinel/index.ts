@@ -15,6 +15,7 @@ import { forgetGhosts } from "./recovery/forget";
 import { redisSentinelJudges } from "./recovery/judges";
 import { repointReplica } from "./recovery/replica";
 import { restartMember, startMember } from "./recovery/restart";
+import { rollingRestart } from "./recovery/rolling-restart";
 import { redisSentinelSettings } from "./settings";
 import { snapshotSentinels } from "./snapshot";
 import { redisSentinelIfGone } from "./if-gone";
@@ -36,5 +37,5 @@ export const redisSentinel = defineEngine({
   ifGone: redisSentinelIfGone,
   logs: redisSentinelLogs,
   judge: checkBy(redisSentinelJudges),
-  recoveries: [failover, failoverAfterLoss, forgetGhosts, repointReplica, startMember, restartMember],
+  recoveries: [failover, failoverAfterLoss, forgetGhosts, repointReplica, startMember, restartMember, rollingRestart],
 });

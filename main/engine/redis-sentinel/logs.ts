@@ -13,7 +13,7 @@ export const redisSentinelLogs: EngineLogs<typeof redisSentinelSettings> = {
   patterns: [
     of("switched", "watch", /\+switch-master /),
     of("objectively-down", "critical", /\+odown master /),
-    of("subjectively-down", "watch", /\+sdown (?:master|slave|sentinel) /),
+    { ...of("subjectively-down", "watch", /\+sdown (?:master|slave|sentinel) /), noticesLoss: /\+sdown master / },
     of("back", "ok", /-[so]down /),
     of("no-majority", "critical", /-failover-abort-not-elected /),
     of("no-good-replica", "critical", /-failover-abort-no-good-slave /),

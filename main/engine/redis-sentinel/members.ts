@@ -3,6 +3,7 @@ import type { NamedFigure } from "../../../contract/health";
 import { sentence } from "../../../contract/sentence";
 import type { EngineMember } from "../engine";
 import { figureOf, known, nothing } from "../shared/figure-of";
+import { notableRise } from "../shared/notable-rise";
 import { lagBehind, lagTime, roleOf, told, workFigures } from "../shared/redis-server/figures";
 import { dataAt, nameAt, sourceOf, type DataServer, type Sentinel, type SentinelSnapshot } from "./snapshot";
 
@@ -27,8 +28,8 @@ function dataFigures(snapshot: SentinelSnapshot, one: DataServer): readonly Name
         return source === null ? nothing(sentence("redis-sentinel/is-a-master")) : nameAt(snapshot, source);
       }),
     },
-    { name: "redis-sentinel/figure.lagBytes", figure: lagBytes(snapshot, one) },
-    { name: "redis-sentinel/figure.lagTime", figure: lagTime("redis-sentinel", one) },
+    { name: "redis-sentinel/figure.lagBytes", notableRise: notableRise.lagBytes, figure: lagBytes(snapshot, one) },
+    { name: "redis-sentinel/figure.lagTime", notableRise: notableRise.lagMs, figure: lagTime("redis-sentinel", one) },
     {
       name: "redis-sentinel/figure.goodReplicas",
       figure: figureOf(one.info, "count", ({ replication }) => {

@@ -43,12 +43,12 @@ const unknownDelayMs = 60_000;
 /** Decides for every engine and every keeper how a member that is gone or hangs is kept down before another takes its place. */
 export function keepDown(
   engine: MemberEngine,
-  target: ReplacedMember,
+  target: ProcessMember,
   { lock, end, isDemotedByOthers }: KeepDownOptions = {},
 ): KeptDown {
   const { member, node } = target;
   const control = controlOf(target.site.settings.control);
-  const keeper = target.keeper.kind === "value" ? target.keeper.value : null;
+  const keeper = target.keeper?.kind === "value" ? target.keeper.value : null;
   const isPlain = control === null || control.kind === "plain";
   // Where it was not read whether the login may, the step tells: it comes before anybody is promoted, and fails without harm.
   const mayTell = !isPlain && keeper?.mayStop !== "no";
@@ -75,9 +75,9 @@ export function keepDown(
 }
 
 /** `keeper`: told to stop first, also where the process is gone already: it may be about to start it again. Null: cannot be told. */
-function endSteps(engine: MemberEngine, target: ReplacedMember, keeper: ServiceControl | null): readonly Step[] {
+function endSteps(engine: MemberEngine, target: ProcessMember, keeper: ServiceControl | null): readonly Step[] {
   const { member, node, site } = target;
-  const isRead = target.keeper.kind === "value";
+  const isRead = target.keeper?.kind === "value";
   const pid = hungPid(target);
   const { account } = site.settings;
   if (pid !== null)

@@ -26,7 +26,12 @@ export interface WantedProcess {
 }
 
 /** Builtins only. The command line reads as one word, because a shell's `read` drops the zero bytes between arguments. */
-export function livenessScript({ name, words, control }: WantedProcess): string {
+export function livenessScript(wanted: WantedProcess): string {
+  return `${ofEachProcess(wanted, 'line=; read -r line <"$p/stat" && echo "process $line"')}\n${uptimeScript}`;
+}
+
+/** A script that runs these lines for each such process, with its directory of /proc in `$p`. */
+export function ofEachProcess({ name, words, control }: WantedProcess, script: string): string {
   const kept = controlOf(control);
   const wanted = kept?.kind === "plain" ? [...words, kept.argv.join("")] : words;
   const lines = wanted.map(
@@ -39,9 +44,8 @@ ${lines.map((line) => ` ${line}\n`).join("")}${
     unit === null
       ? ""
       : ` own=; while read -r line; do case $line in */${unit}|*/${unit}/*) own=1;; esac; done <"$p/cgroup"; [ "$own" ] || continue\n`
-  } line=; read -r line <"$p/stat" && echo "process $line"
-done 2>/dev/null
-${uptimeScript}`;
+  } ${script}
+done 2>/dev/null`;
 }
 
 /** What ages of processes are told by; `hidden` where the login does not see those of others. */

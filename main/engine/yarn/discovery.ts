@@ -1,6 +1,7 @@
 import { sentence, type Sentence } from "../../../contract/sentence";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovered, Discovery, DiscoveryAsk } from "../engine";
+import { foundTogether } from "../shared/found-together";
 import { beansCall } from "../shared/hadoop/beans";
 import {
   addressIn,
@@ -60,13 +61,8 @@ export function layoutOf({ setting }: HadoopConfiguration): Layout {
 export const yarnDiscovery: Discovery = {
   processNames: ["java", "jsvc"],
   look: async (access, ask) => {
-    const daemons = await hadoopDaemons(access, ask, Object.values(mainClasses));
-    const found = await Promise.all(daemons.map((daemon) => lookAt(access, ask, daemon)));
-    return {
-      members: found.flatMap((one) => one.members),
-      peers: found.flatMap((one) => one.peers),
-      problems: found.flatMap((one) => one.problems),
-    };
+    const daemons = await hadoopDaemons("yarn", access, ask, Object.values(mainClasses));
+    return foundTogether(await Promise.all(daemons.map((daemon) => lookAt(access, ask, daemon))));
   },
 };
 
@@ -97,6 +93,7 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
     kerberos: setting("hadoop.security.authentication") === "kerberos",
     configurationDirectory: daemon.configurationDirectory,
     excludeFile: setting("yarn.resourcemanager.nodes.exclude-path") ?? "",
+    tool: daemon.tool,
     account: process.account === "" ? "yarn" : process.account,
     control: controlText(process.service),
     logFile: daemon.logFile,

@@ -1,9 +1,11 @@
 import { checkBy, defineEngine } from "../engine";
+import { withTickets } from "../shared/hadoop/command-line";
 import { hadoopMessages } from "../shared/hadoop/messages";
 import { withSharedMessages } from "../shared/messages";
 import { yarnBalance } from "./balance";
 import { yarnConsistency } from "./consistency";
 import { yarnDiscovery } from "./discovery";
+import { yarnDrawing } from "./drawing";
 import { yarnHealth } from "./health";
 import { yarnIfGone } from "./if-gone";
 import { yarnLogs } from "./logs";
@@ -14,10 +16,18 @@ import { yarnProbes } from "./probes";
 import { yarnJudges } from "./recovery/conditions";
 import { emptyNodeManager, returnNodeManager } from "./recovery/decommission";
 import { failover } from "./recovery/failover";
+import { refreshNodes } from "./recovery/refresh-nodes";
 import { restartDaemon } from "./recovery/restart";
+import { rollingRestart } from "./recovery/rolling-restart";
 import { yarnSettings } from "./settings";
-import { snapshotYarn } from "./snapshot";
+import { snapshotYarn, type YarnSnapshot } from "./snapshot";
 import { yarnTolerance } from "./tolerance";
+
+const ticketsFirst = withTickets(
+  "yarn",
+  ({ resourceManagers }: YarnSnapshot) => resourceManagers.map(({ site }) => site),
+  ({ settings }) => ["rmadmin", "-getGroups", settings.account],
+);
 
 /** YARN 3 with one or more ResourceManagers, over its daemons' beans and web services; no JVM is started. */
 export const yarn = defineEngine({
@@ -28,12 +38,15 @@ export const yarn = defineEngine({
   probes: yarnProbes,
   snapshot: snapshotYarn,
   members: yarnMembers,
+  drawing: yarnDrawing,
   health: yarnHealth,
   balance: yarnBalance,
   consistency: yarnConsistency,
   tolerance: yarnTolerance,
   ifGone: yarnIfGone,
   logs: yarnLogs,
-  recoveries: [restartDaemon, failover, emptyNodeManager, returnNodeManager],
+  recoveries: [restartDaemon, failover, rollingRestart, emptyNodeManager, returnNodeManager, refreshNodes].map(
+    ticketsFirst,
+  ),
   judge: checkBy(yarnJudges),
 });

@@ -30,7 +30,7 @@ export const yarnLogs: EngineLogs<typeof yarnSettings> = {
       pattern: /is running beyond (?:the )?'?(?:PHYSICAL|VIRTUAL|physical|virtual)'? memory limit/,
     },
     { code: "yarn/log.refused", level: "degraded", pattern: /Disallowed NodeManager (?:from|nodeId)/ },
-    { code: "yarn/log.became-active", level: "watch", pattern: /Transitioned to active state/ },
+    { code: "yarn/log.became-active", level: "watch", noticesLoss: true, pattern: /Transitioned to active state/ },
     { code: "yarn/log.became-standby", level: "watch", pattern: /Transitioned to standby state/ },
     {
       code: "yarn/log.session-lost",

@@ -3,7 +3,9 @@ import type { NamedFigure } from "../../../contract/health";
 import { sentence } from "../../../contract/sentence";
 import type { EngineMember } from "../engine";
 import { figureOf, known, nothing, type Shown } from "../shared/figure-of";
+import { callFigures } from "../shared/hadoop/call-figures";
 import { daemonRole } from "../shared/hadoop/standing";
+import { notableRise } from "../shared/notable-rise";
 import type { ResourceManagerView } from "./resource-manager";
 import { serviceNames } from "./settings";
 import { listedAs, type NodeManager, type ResourceManager, type YarnSnapshot } from "./snapshot";
@@ -38,15 +40,15 @@ function ofResourceManager({ answer, info, standing }: ResourceManager): readonl
   return [
     ofCluster("nodeManagers", "count", ({ nodeManagers }) => nodeManagers.length),
     ofCluster("running", "count", ({ applications }) => applications.running),
-    ofCluster("applicationsWaiting", "count", ({ applications }) => applications.waiting),
+    {
+      ...ofCluster("applicationsWaiting", "count", ({ applications }) => applications.waiting),
+      notableRise: notableRise.waiting,
+    },
     ofCluster("memoryUsed", "bytes", ({ memory }) => memory.usedMb * mebibyte),
     ofCluster("memoryFree", "bytes", ({ memory }) => memory.availableMb * mebibyte),
     ofCluster("memoryWanted", "bytes", ({ memory }) => memory.wantedMb * mebibyte),
     said("heap", "ratio", ({ heap }) => heap.usedBytes / heap.maxBytes),
-    said("waiting", "count", ({ calls }) => calls.waiting),
-    said("queueTime", "duration", ({ calls }) => calls.queueMs),
-    said("callTime", "duration", ({ calls }) => calls.takesMs),
-    said("connections", "count", ({ calls }) => calls.connections),
+    ...callFigures("yarn", answer),
     { name: "yarn/figure.startedAt", figure: figureOf(info, "instant", ({ startedAt }) => startedAt) },
     { name: "yarn/figure.version", figure: figureOf(info, "text", ({ version }) => version) },
   ];

@@ -1,11 +1,11 @@
 import type { HttpCall, Probe } from "../../probe/probe";
+import { connectionsProbe } from "../shared/hadoop/connections";
 import { beansCall } from "../shared/hadoop/beans";
 import { excludeFileProbe } from "../shared/hadoop/exclude-file";
 import { addressesScript, parseAddresses } from "../shared/host-addresses";
 import { keeperProbe, type Keeper } from "../shared/keeper";
 import { activityProbe, type Activity } from "../shared/process-activity";
 import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
-import { connectionsProbe } from "./connections";
 import { parseNodeManager, type NodeManagerView } from "./node-manager";
 import {
   parseClusterInfo,
@@ -63,14 +63,14 @@ export function yarnProbes(site: YarnSite): YarnProbes {
         gone: told("nodes?states=LOST,DECOMMISSIONED,SHUTDOWN,REBOOTED", parseGoneNodeManagers),
         waiting: told("apps?states=NEW,NEW_SAVING,SUBMITTED,ACCEPTED&limit=100", parseWaiting),
         ...(site.settings.excludeFile !== "" && { excluded: excludeFileProbe("yarn", site.settings.excludeFile) }),
-        zooKeepers: connectionsProbe(site.settings.zooKeeperPort),
+        zooKeepers: connectionsProbe("yarn", site.settings.zooKeeperPort),
         addresses: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses, everyMs: 60_000 },
       };
     case "nodemanager":
       return {
         ...shared,
         nodeManager: asked(beansCall(webLogin(site)), parseNodeManager),
-        follows: connectionsProbe(site.settings.trackerPort),
+        follows: connectionsProbe("yarn", site.settings.trackerPort),
       };
   }
 }

@@ -41,6 +41,8 @@ export const yarnSettings = {
   configurationDirectory: { kind: "text", default: "" },
   /** Where the NodeManagers stand that are to be emptied; empty where none is configured. */
   excludeFile: { kind: "text", default: "" },
+  /** The command line of YARN, as `/usr/bin/yarn`. */
+  tool: { kind: "text", default: "" },
   account: { kind: "text", default: "yarn" },
   /** What starts and stops it, such as `systemd:hadoop-yarn-nodemanager.service`. */
   control: { kind: "text", default: "" },

@@ -2,7 +2,7 @@ import { sentence, type Sentence } from "../../../contract/sentence";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovery, DiscoveryAsk, HostProcess, Discovered } from "../engine";
 import { foundTogether } from "../shared/found-together";
-import { isLoopback } from "../shared/loopback";
+import { dialled, isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
 import { givenTls } from "../shared/tls";
 import { parseConf, parseSrvr } from "./probes";
@@ -157,12 +157,6 @@ function settingsOf(
         ? `${property("log.dir") ?? ""}/zookeeper.log`
         : process.outputFile,
   };
-}
-
-/** A service that listens everywhere is dialled at its host's own loopback. */
-function dialled(address: string): string {
-  if (address === "" || address === "0.0.0.0") return "127.0.0.1";
-  return address === "::" ? "::1" : address;
 }
 
 function absolute(path: string, { workingDirectory }: HostProcess): string {

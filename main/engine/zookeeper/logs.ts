@@ -38,6 +38,7 @@ export const zookeeperLogs: EngineLogs<typeof zookeeperSettings> = {
     {
       code: "zookeeper/log.leader-lost",
       level: "watch",
+      noticesLoss: true,
       pattern:
         /Exception when following the leader|Shutting down\. Not sufficient followers synced|Unexpected exception causing shutdown while sock still open/,
     },

@@ -3,6 +3,7 @@ import type { NamedFigure } from "../../../contract/health";
 import { sentence } from "../../../contract/sentence";
 import type { EngineMember } from "../engine";
 import { figureOf, known, missing, nothing } from "../shared/figure-of";
+import { notableRise } from "../shared/notable-rise";
 import { answeredIn, type EnsembleSnapshot, type Server } from "./snapshot";
 
 /** One entry a server, with the figures of the members table. */
@@ -45,11 +46,11 @@ function figuresOf(server: Server): readonly NamedFigure[] {
     { name: "zookeeper/figure.counter", figure: figureOf(server.srvr, "count", ({ counter }) => counter) },
     { name: "zookeeper/figure.synced", figure: syncedFigure(server) },
     measured("connections", "count", "num_alive_connections"),
-    measured("waiting", "count", "outstanding_requests"),
-    { name: "zookeeper/figure.latency", figure: latencyFigure(server) },
+    { ...measured("waiting", "count", "outstanding_requests"), notableRise: notableRise.waiting },
+    { name: "zookeeper/figure.latency", notableRise: notableRise.answerMs, figure: latencyFigure(server) },
     measured("latencySinceStart", "duration", "avg_latency"),
     measured("longest", "duration", "max_latency"),
-    { name: "zookeeper/figure.fsync", figure: fsyncFigure(server) },
+    { name: "zookeeper/figure.fsync", notableRise: notableRise.writeMs, figure: fsyncFigure(server) },
     measured("watches", "count", "watch_count"),
     measured("nodes", "count", "znode_count"),
     measured("ephemerals", "count", "ephemerals_count"),

@@ -5,7 +5,7 @@ import type { HadoopCall } from "../probe";
 import { WireError } from "../wire-error";
 import { contain } from "./contain";
 import { withDeadline } from "./deadline";
-import { decodeFields, delimited, encodeFields, takeDelimited, type DecodedFields } from "./protobuf";
+import { decodeFields, delimited, encodeFields, takeDelimited, type DecodedFields } from "../parse/protobuf";
 import { OutcomeUnknown } from "./service-login";
 
 /** Version 9 of the protocol, no service class, no authentication: the server takes the name it is given. */

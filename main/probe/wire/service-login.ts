@@ -56,6 +56,8 @@ export function addressOf(call: ServiceCall): {
     case "cql":
       return { service: "Cassandra", ...call.login };
     case "words":
+    case "jmx":
+    case "znode":
       return call;
   }
 }

@@ -7,10 +7,12 @@ import { presentedCertificate, speaksTls, throughTls, type KnownCertificates } f
 import { createCqlWire } from "./cql";
 import { callHadoop } from "./hadoop";
 import { createHttpWire } from "./http";
+import { readBeans } from "./jmx";
 import { createKafkaWire } from "./kafka/wire";
 import { createPostgresWire } from "./postgres";
 import { createRedisWire } from "./redis";
 import { sendWord } from "./words";
+import { readZnode } from "./znode";
 
 /** Puts calls to the services behind nodes, over streams the nodes dialled. */
 export interface Wire {
@@ -53,6 +55,10 @@ export function createWire(passwords: PasswordSource, known: KnownCertificates):
         return kafka.call(access, call, deadlineMs, maxBytes, mayLeave);
       case "words":
         return sendWord(access, call, deadlineMs, maxBytes);
+      case "jmx":
+        return readBeans(access, call, deadlineMs, maxBytes);
+      case "znode":
+        return readZnode(access, call, deadlineMs, maxBytes);
       case "cql":
         return cql.call(access, call, deadlineMs, maxBytes);
       case "hadoop":
@@ -99,6 +105,10 @@ const mostTlsMs = 2_000;
 function mayWantTls(call: ServiceCall): boolean {
   // Its protocol has a privacy of its own.
   if (call.kind === "hadoop") return false;
+  // No setting would have it spoken over TLS.
+  if (call.kind === "jmx") return false;
+  // A server without a quorum ends every session at once; whether it wants TLS its words tell.
+  if (call.kind === "znode") return false;
   const { target, tls } = addressOf(call);
   return tls == null && target.kind === "tcp";
 }

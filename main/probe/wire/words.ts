@@ -11,12 +11,23 @@ export async function sendWord(
   deadlineMs: number,
   maxBytes: number,
 ): Promise<string> {
+  return (await untilClosed(access, call, call.word, deadlineMs, maxBytes)).toString("utf8");
+}
+
+/** All that a service says to one request, after which it closes. */
+export async function untilClosed(
+  access: NodeAccess,
+  call: Pick<WordCall, "service" | "target">,
+  request: string | Buffer,
+  deadlineMs: number,
+  maxBytes: number,
+): Promise<Buffer> {
   const stream = await access.dial(call.target, { deadlineMs });
   const about = { service: call.service, node: access.node };
   contain(stream, about).await(maxBytes);
   const chunks: Buffer[] = [];
   let bytes = 0;
-  const answered = new Promise<string>((resolve, reject) => {
+  const answered = new Promise<Buffer>((resolve, reject) => {
     stream.on("data", (chunk: Buffer) => {
       chunks.push(chunk);
       bytes += chunk.length;
@@ -26,10 +37,10 @@ export async function sendWord(
         error instanceof WireError ? error : new WireError("connection-lost", { ...about, problem: error.message }),
       );
     stream.on("error", lost);
-    stream.once("end", () => resolve(Buffer.concat(chunks).toString("utf8")));
+    stream.once("end", () => resolve(Buffer.concat(chunks)));
     stream.once("close", () => lost(new Error("it closed before the answer was whole")));
   });
-  stream.write(call.word);
+  stream.write(request);
   try {
     return await withDeadline(answered, deadlineMs, about, () => undefined);
   } catch (error) {

@@ -15,6 +15,7 @@ import type { LoginLimiter } from "../login-limiter";
 import { createHandshakeLog, stopLogging, type HandshakeLog } from "./handshake-log";
 import type { HostKeyCheck } from "../host-keys/host-key-check";
 import { createHostVerifier } from "../host-keys/host-verifier";
+import { keepaliveAmong, socketOf, watchSilence } from "./keepalive";
 import { hearLoginAnswers } from "./login-answers";
 import { createLoginAttempts, type LoginAttempts } from "./login-attempts";
 import { createPausableTimeout, type PausableTimeout } from "./pausable-timeout";
@@ -32,6 +33,8 @@ export interface ConnectionParts {
   readonly secrets: SessionSecrets;
   /** The line before one sshd: so many logins at once, and no more. */
   readonly gateOf: (hop: ResolvedLogin) => LoginLimiter;
+  /** How many hosts this desktop keeps links to; left out, one. */
+  readonly hostCount?: number;
   /** Left out, it is wanted until it is there. */
   readonly unwanted?: AbortSignal;
   /** Where a key or a ticket that only the system's ssh can use is left to try, the login is given up before a person is asked. */
@@ -40,9 +43,6 @@ export interface ConnectionParts {
   readonly hasTicket?: () => Promise<boolean>;
 }
 
-/** Twenty seconds from silence to certainty: three unanswered questions, five seconds apart, and the one after. */
-const keepaliveIntervalMs = 5_000;
-const keepaliveCountMax = 3;
 const stageMs = 15_000;
 
 const algorithms = allowedAlgorithms(readCryptoAbilities());
@@ -74,6 +74,7 @@ export async function connect(login: ResolvedLogin, parts: ConnectionParts): Pro
         client.on("close", () => loss.lose(new SshError("link-lost", hop.host, { problem: "ssh/connection-closed" })));
         const until = await logIn(client, hop, stream, parts, loss);
         if (until !== null) certifiedUntil.push(until);
+        loseWhenSilent(loss, client, hop.host, parts);
       });
     }
   } catch (error) {
@@ -90,6 +91,11 @@ export async function connect(login: ResolvedLogin, parts: ConnectionParts): Pro
     onLost: loss.listen,
     close: () => loss.lose(new SshError("closed", login.host)),
   };
+}
+
+function loseWhenSilent(loss: Loss, client: Client, host: string, { hostCount = 1, clock }: ConnectionParts): void {
+  const giveUp = (): void => loss.lose(new SshError("silent", host, { stage: "ssh/stage.keepalive" }));
+  loss.listen(watchSilence(socketOf(client), keepaliveAmong(hostCount).keepaliveInterval, clock, giveUp));
 }
 
 /** Who makes the login is chosen for the target alone, so what asks for another client names the target, beside the hop that refused. */
@@ -180,8 +186,7 @@ async function logIn(
       readyTimeout: 0,
       // A server that is not OpenSSH may forward to a Unix socket as well; one that cannot says so.
       strictVendor: false,
-      keepaliveInterval: keepaliveIntervalMs,
-      keepaliveCountMax,
+      ...keepaliveAmong(parts.hostCount ?? 1),
       algorithms: { ...algorithms, serverHostKey: [...serverHostKey] as ServerHostKeyAlgorithm[] },
       hostVerifier: createHostVerifier(hop, parts.hostKeys, patiently(timeout, prompter), (error) => (refusal = error)),
       authHandler: authHandlerOf(attempts),

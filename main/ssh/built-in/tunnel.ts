@@ -44,6 +44,11 @@ export class TunnelSocket extends Duplex {
     this.channel.write(chunk, (error) => this.written?.(error ?? undefined));
   }
 
+  /** What waited goes as one packet: each packet costs a cipher and a system call here, and wakes sshd and the service there. */
+  override _writev(waiting: { readonly chunk: Buffer }[], done: (error?: Error | null) => void): void {
+    this._write(Buffer.concat(waiting.map(({ chunk }) => chunk)), "binary", done);
+  }
+
   override _final(done: (error?: Error | null) => void): void {
     this.channel.end();
     done();

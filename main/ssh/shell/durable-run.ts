@@ -118,7 +118,7 @@ export function readState(node: string, output: Output, account: string, command
   }
 }
 
-function doneState([code = "", how, dropped = "held"]: readonly string[], output: string): DurableState {
+function doneState([code = "", how, dropped = "held", since]: readonly string[], output: string): DurableState {
   const ending = /^\d+$/.test(code) ? endingOf(Number(code)) : null;
   if (ending === null || !(ending.kind === "exited" || ending.kind === "killed" || ending.kind === "start-failed"))
     return { kind: "unseen" };
@@ -128,6 +128,7 @@ function doneState([code = "", how, dropped = "held"]: readonly string[], output
     by: how === "late" ? "deadline" : how === "cancelled" ? "cancel" : "itself",
     output,
     droppedBytes: /^\d+$/.test(dropped) ? Number(dropped) : null,
+    ...(since === "rebooted" && { isRebooted: true }),
   };
 }
 

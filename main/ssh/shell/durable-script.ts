@@ -64,17 +64,25 @@ ek_lives() {
   ek_members "$leader"
   [ -n "$members" ]
 }
+ek_again() {
+  [ $((tries += 1)) -le "$1" ] || return 1
+  sleep "$2" 2>/dev/null || sleep 1
+}
+ek_any() {
+  for one; do
+    ! ek_born "$one" || return 0
+  done
+  return 1
+}
 ek_end() {
   for signal in TERM KILL; do
     ek_members "$1"
     [ -n "$members" ] || return 0
     kill -s "$signal" $members 2>/dev/null
     tries=0
-    while [ "$tries" -lt 25 ]; do
-      sleep 0.2 2>/dev/null || sleep 1
-      ek_members "$1"
+    while ek_again 25 0.2; do
+      ek_any $members || ek_members "$1"
       [ -n "$members" ] || return 0
-      tries=$((tries + 1))
     done
   done
   return 1
@@ -83,6 +91,10 @@ ek_refuse() {
   printf '%-200s\\n' "$*" 2>/dev/null 1<>refused.tmp && mv refused.tmp refused
   exit 99
 }
+ek_sign() {
+  ek_born "$$"
+  printf '%-80s\\n' "$$ $born $boot" 2>/dev/null 1<>"$1" || ek_refuse no-room
+}
 ek_sync() {
   sync "$@" 2>/dev/null || sync
 }
@@ -90,8 +102,7 @@ ${ticketFunction}
 ${leaseFunctions}
 ek_effect() {
   dir=$PWD
-  ek_born "$$"
-  printf '%-80s\\n' "$$ $born $boot" 2>/dev/null 1<>session.tmp || ek_refuse no-room
+  ek_sign session.tmp
   mv session.tmp session || ek_refuse no-room
   if [ -s listing ]; then
     eval "ek_ticket $1 $(cat listing)" || ek_refuse "sudo $(printf %s "$said" | tr '\\n' ' ')"
@@ -115,8 +126,7 @@ ek_keep() {
   [ -z "$4" ] || ek_lease run "$4" "$5" || { said=\${said#unable }; ek_refuse "lease \${said%% *}"; }
   printf '%s\\n' "\${PWD##*/}" 2>/dev/null >holder || ek_refuse no-room
   mv holder ../holder || ek_refuse no-room
-  ek_born "$$"
-  printf '%-80s\\n' "$$ $born $boot" 2>/dev/null >started.tmp || ek_refuse no-room
+  ek_sign started.tmp
   mkfifo pipe 2>/dev/null || ek_refuse no-room
   ek_sync started.tmp
   mv started.tmp started || ek_refuse no-room
@@ -147,10 +157,7 @@ ek_keep() {
     until ek_end "$leader"; do ek_lease keep "$4" "$5"; done
   fi
   tries=0
-  while [ ! -e dropped ] && [ "$tries" -lt 20 ]; do
-    sleep 0.05 2>/dev/null || sleep 1
-    tries=$((tries + 1))
-  done
+  while [ ! -e dropped ] && ek_again 20 0.05; do :; done
   how=-
   [ ! -e late ] || how=late
   [ ! -e cancelled ] || how=cancelled
@@ -217,8 +224,10 @@ ek_report() {
   elif [ -e rc ]; then
     ek_line rc
     set -- $line
+    ek_line started
+    case $line in "" | *" $boot"*) since= ;; *) since=rebooted ;; esac
     ek_line dropped || line=held
-    echo "done $1 $2" $line
+    echo "done $1 $2" $line $since
     cat out 2>/dev/null
   else
     echo claimed
@@ -238,10 +247,7 @@ ek_cancel() {
     : >cancelled
     ek_end "$leader"
     tries=0
-    while [ ! -e rc ] && [ "$tries" -lt 30 ]; do
-      sleep 0.1 2>/dev/null || sleep 1
-      tries=$((tries + 1))
-    done
+    while [ ! -e rc ] && ek_again 30 0.1; do :; done
   fi
   ek_report "$1" "$2"
 }

@@ -34,9 +34,7 @@ ek_locked() {
   tries=0
   until flock -n 8 8<&8; do
     said="unable lock"
-    tries=$((tries + 1))
-    [ "$tries" -lt 50 ] || return 1
-    sleep 0.1 2>/dev/null || sleep 1
+    ek_again 50 0.1 || return 1
   done
   ek_line /proc/uptime
   now=\${line%%.*}

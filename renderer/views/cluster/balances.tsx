@@ -1,5 +1,6 @@
 import { Button } from "@mantine/core";
-import type { ReactElement } from "react";
+import { IconChevronDown } from "@tabler/icons-react";
+import { useState, type ReactElement } from "react";
 import type { Balance, BalancePlan } from "../../../contract/balance";
 import type { Figure } from "../../../contract/figure";
 import type { Level } from "../../../contract/health";
@@ -14,7 +15,7 @@ interface BalancesProps {
   readonly clusterId: string;
 }
 
-/** How the work is shared out: a line a measure with its bars, member by member. */
+/** How the work is shared out: a line a measure; what is uneven is open, with a bar for each member. */
 export function Balances({ balances, clusterId }: BalancesProps): ReactElement {
   const { word } = useWords();
   return (
@@ -43,12 +44,20 @@ function amountOf(figure: Figure): number | null {
 function Measure({ balance, clusterId }: { readonly balance: Balance; readonly clusterId: string }): ReactElement {
   const { word } = useWords();
   const level = levels[balance.verdict];
-  const most = Math.max(1, ...balance.shares.map(({ amount }) => amountOf(amount) ?? 0));
+  const [chosen, choose] = useState<boolean | null>(null);
+  const isOpen = chosen ?? balance.verdict === "skewed";
   return (
     <li>
       <div className="question">
         {level === null ? <span /> : <LevelSign level={level} />}
-        <span className="strong">{word(balance.measure)}</span>
+        <button
+          type="button"
+          className="plain-button strong left"
+          aria-expanded={isOpen}
+          onClick={() => choose(!isOpen)}
+        >
+          {word(balance.measure)} <IconChevronDown size={12} className="dim" aria-hidden />
+        </button>
         <span className="dim small">
           {balance.tolerance === null
             ? word("ui/balance-no-goal")
@@ -64,24 +73,31 @@ function Measure({ balance, clusterId }: { readonly balance: Balance; readonly c
           )}
         </span>
       </div>
-      <div className="shares">
-        {balance.shares.map(({ member, amount }) => {
-          const value = amountOf(amount);
-          return (
-            <div key={member}>
-              <div className="row between">
-                <span className="cut" title={member}>
-                  {member}
-                </span>
-                <FigureText figure={amount} />
-              </div>
-              {value === null ? <div className="hatched" /> : <Bar share={value / most} />}
-            </div>
-          );
-        })}
-      </div>
+      {isOpen && <Shares shares={balance.shares} />}
       {balance.plan !== null && <PlanOf plan={balance.plan} clusterId={clusterId} />}
     </li>
+  );
+}
+
+function Shares({ shares }: Pick<Balance, "shares">): ReactElement {
+  const most = Math.max(1, ...shares.map(({ amount }) => amountOf(amount) ?? 0));
+  return (
+    <div className="shares">
+      {shares.map(({ member, amount }) => {
+        const value = amountOf(amount);
+        return (
+          <div key={member}>
+            <div className="row between">
+              <span className="cut" title={member}>
+                {member}
+              </span>
+              <FigureText figure={amount} />
+            </div>
+            {value === null ? <div className="hatched" /> : <Bar share={value / most} />}
+          </div>
+        );
+      })}
+    </div>
   );
 }
 

@@ -1,12 +1,13 @@
 import { Button } from "@mantine/core";
 import { IconArrowRight, IconChevronDown } from "@tabler/icons-react";
 import { Fragment, memo, type ReactElement } from "react";
-import { actsFor, type Act } from "../../../contract/acts";
+import { actsFor, choiceFor, type Act } from "../../../contract/acts";
 import type { Assessment } from "../../../contract/assessment";
-import { explainedBy, saidOf, worstFirst } from "../../../contract/findings";
-import type { Finding } from "../../../contract/health";
+import { chainUnder, saidOf, worstFirst } from "../../../contract/findings";
+import { mostEvidence, type Finding } from "../../../contract/health";
 import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
+import { useThen } from "../../parts/clock";
 import { useEvidence } from "../../parts/evidence-drawer";
 import { LevelSign } from "../../parts/level-sign";
 import { At, useBriefAge } from "../../parts/time";
@@ -15,12 +16,9 @@ import { go, useStore } from "../../state/store";
 import { useLastLag } from "../recovery/last-lag";
 import { useLastTime } from "../recovery/last-time";
 
-/** Ways that are not open now are told with their reason, but not all of them: they stand on the page of recoveries. */
-const mostImpossible = 2;
-const mostPossible = 3;
 const mostLinks = 4;
 
-type FoundOf = Pick<Assessment, "clusterId" | "findings" | "recoveries">;
+type FoundOf = Pick<Assessment, "clusterId" | "findings" | "recoveries"> & { readonly isOld: boolean };
 
 /** What is wrong: the worst with its causes and what helps, the others in a line each. */
 export const Findings = memo(function Findings(assessment: FoundOf): ReactElement | null {
@@ -51,12 +49,9 @@ interface FindingProps {
 
 function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   const { said, has, word } = useWords();
-  const acts = actsFor(finding, assessment.findings, assessment.recoveries);
-  const possible = acts.filter(({ objections }) => objections.length === 0);
-  const shown = [
-    ...possible.slice(0, mostPossible),
-    ...acts.filter(({ objections }) => objections.length > 0).slice(0, mostImpossible),
-  ];
+  const isNow = useThen().atMs === undefined && !assessment.isOld;
+  const shown = choiceFor(finding, assessment.findings, assessment.recoveries);
+  const best = shown.find(({ objections }) => objections.length === 0);
   return (
     <section className="incident" data-level={finding.level} aria-label={word("ui/now")}>
       <LevelSign level={finding.level} size={22} />
@@ -65,13 +60,13 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
           {said(saidOf(finding, has))} <For sinceMs={finding.firstSeenAt} />
         </h2>
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
-        <Chain links={explainedBy(finding, assessment.findings)} />
-        <Meaning finding={finding} isRemedyShown={possible.length === 0} />
+        <Chain links={chainUnder(finding, assessment.findings)} />
+        <Meaning finding={finding} isRemedyShown={isNow && best === undefined} />
       </div>
       {shown.length > 0 && (
         <div className="below card acts">
           {shown.map((act) => (
-            <ActRow key={act.action} act={act} clusterId={assessment.clusterId} />
+            <ActRow key={act.action} act={act} isBest={act === best} clusterId={assessment.clusterId} />
           ))}
         </div>
       )}
@@ -92,12 +87,11 @@ function For({ sinceMs }: { readonly sinceMs: number }): ReactElement {
 function Chain({ links }: { readonly links: readonly Finding[] }): ReactElement | null {
   const { said, has, word } = useWords();
   if (links.length === 0) return null;
-  const ordered = links.toSorted((one, other) => one.firstSeenAt - other.firstSeenAt);
-  const kinds = ordered.filter((one, at) => ordered.findIndex(({ code }) => code === one.code) === at);
+  const kinds = links.filter((one, at) => links.findIndex(({ code }) => code === one.code) === at);
   return (
     <div className="chain">
       {kinds.slice(0, mostLinks).map((one, at) => {
-        const others = ordered.filter(({ code }) => code === one.code).length - 1;
+        const others = links.filter(({ code }) => code === one.code).length - 1;
         return (
           <Fragment key={one.code}>
             {at > 0 && <IconArrowRight size={14} className="dim" aria-hidden />}
@@ -140,7 +134,7 @@ function Meaning({
         {finding.evidence.length > 0 && (
           <p className="small row wraps" style={{ marginTop: 4 }}>
             <span className="dim">{word("ui/read-from")}</span>
-            {finding.evidence.slice(0, 6).map((id) => (
+            {finding.evidence.slice(0, mostEvidence).map((id) => (
               <button key={id} type="button" className="plain-button link" onClick={() => show(id)}>
                 {id}
               </button>
@@ -152,7 +146,13 @@ function Meaning({
   );
 }
 
-function ActRow({ act, clusterId }: { readonly act: Act; readonly clusterId: string }): ReactElement {
+interface ActRowProps {
+  readonly act: Act;
+  readonly isBest: boolean;
+  readonly clusterId: string;
+}
+
+function ActRow({ act, isBest, clusterId }: ActRowProps): ReactElement {
   const { word, said } = useWords();
   const { title, effect } = useActWords();
   const { action, target, objections } = act;
@@ -173,6 +173,7 @@ function ActRow({ act, clusterId }: { readonly act: Act; readonly clusterId: str
       )}
       {isOpen ? (
         <Button
+          variant={isBest ? "filled" : "default"}
           size="compact-sm"
           aria-label={word("ui/plan-of", { act: name })}
           onClick={() => go({ kind: "cluster", clusterId, page: "recovery", wanted: { action, target } })}
@@ -229,7 +230,7 @@ function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
           <span className="dim small nowrap">{age}</span> <IconChevronDown size={12} className="dim" aria-hidden />
         </summary>
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
-        <Chain links={explainedBy(finding, findings)} />
+        <Chain links={chainUnder(finding, findings)} />
         <Meaning finding={finding} isRemedyShown />
       </details>
       {wanted !== null && (

@@ -1,15 +1,17 @@
-import { IconCrown, IconUser } from "@tabler/icons-react";
+import { IconCrown, IconFileText, IconUser } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import { formatUnit } from "../../../contract/format";
-import type { Happening } from "../../../contract/story";
+import type { Happening, Takeover } from "../../../contract/story";
 import { useHappeningWords } from "../../i18n/happening-words";
 import { useWords } from "../../i18n/words";
 import { LevelSign } from "../../parts/level-sign";
 import { At } from "../../parts/time";
+import { Why } from "./why";
 
 const fewest = 6;
 
 interface HappeningsProps {
+  readonly clusterId: string;
   readonly all: readonly Happening[];
   /** Shows what was known at a moment. */
   readonly show: (atMs: number) => void;
@@ -17,13 +19,16 @@ interface HappeningsProps {
 }
 
 /** What happened, the newest first. */
-export function Happenings({ all, show, showLogs }: HappeningsProps): ReactElement | null {
+export function Happenings({ clusterId, all, show, showLogs }: HappeningsProps): ReactElement | null {
   const { word } = useWords();
   const tell = useHappeningWords();
   const [isWhole, setWhole] = useState(false);
   if (all.length === 0) return <p className="dim small">{word("ui/happened-nothing")}</p>;
   const newest = all.toReversed();
-  const shown = isWhole ? newest : newest.slice(0, fewest);
+  // What a failover brings with it must not push it out of sight.
+  const lastTakeover = newest.find(({ kind }) => kind === "leads");
+  const few = newest.filter((one, at) => at < fewest || one === lastTakeover);
+  const shown = isWhole ? newest : few;
   return (
     <>
       <ul className="events timed" aria-label={word("ui/what-happened")}>
@@ -33,7 +38,7 @@ export function Happenings({ all, show, showLogs }: HappeningsProps): ReactEleme
               <At atMs={one.fromMs} />
             </button>
             <Sign happening={one} />
-            <span>
+            <div>
               {tell(one)} {one.kind === "finding" && <Course {...one} />}{" "}
               <button
                 type="button"
@@ -42,22 +47,43 @@ export function Happenings({ all, show, showLogs }: HappeningsProps): ReactEleme
                 onClick={() => showLogs(one.fromMs)}
               >
                 {word("ui/log")}
-              </button>
-            </span>
+              </button>{" "}
+              {one.kind === "leads" && <AskWhy clusterId={clusterId} takeover={one} />}
+            </div>
           </li>
         ))}
       </ul>
-      {all.length > fewest && (
+      {all.length > few.length && (
         <button type="button" className="plain-button link small" onClick={() => setWhole(!isWhole)}>
-          {isWhole ? word("ui/happened-fewer") : word("ui/happened-more", { count: all.length - fewest })}
+          {isWhole ? word("ui/happened-fewer") : word("ui/happened-more", { count: all.length - few.length })}
         </button>
       )}
     </>
   );
 }
 
+function AskWhy(asked: { readonly clusterId: string; readonly takeover: Takeover }): ReactElement {
+  const { word } = useWords();
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button
+        type="button"
+        className="plain-button link small"
+        style={{ marginLeft: 6 }}
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
+        {word("ui/why")}
+      </button>
+      {isOpen && <Why {...asked} />}
+    </>
+  );
+}
+
 function Sign({ happening }: { readonly happening: Happening }): ReactElement {
   if (happening.kind === "finding") return <LevelSign level={happening.finding.level} />;
+  if (happening.kind === "log") return <IconFileText size={16} aria-hidden />;
   return happening.kind === "run" ? <IconUser size={16} aria-hidden /> : <IconCrown size={16} aria-hidden />;
 }
 

@@ -2,14 +2,18 @@ import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/assessment";
 import { topologyOf } from "../../../contract/topology-of";
 import { useWords } from "../../i18n/words";
+import { Then } from "../../parts/clock";
+import { useIsStale } from "../../parts/level-sign";
 import { TopologyDrawing } from "../../parts/topology";
 import { useUnchanged } from "../../state/use-unchanged";
 import { Findings } from "./findings";
-import { PastMoment } from "./past-moment";
 import { Servers } from "./servers";
 import { Timeline } from "./timeline";
 import { loadOf } from "./timeline-model";
 import { WhatIf } from "./what-if";
+
+/** What is offered on old readings. */
+const noRecoveries: Assessment["recoveries"] = [];
 
 interface OverviewProps {
   readonly assessment: Assessment;
@@ -22,22 +26,31 @@ export function Overview({ assessment, atMs }: OverviewProps): ReactElement {
   const load = useUnchanged(loadOf(assessment));
   return (
     <>
-      {atMs === null && <Now assessment={assessment} />}
-      <Timeline clusterId={assessment.clusterId} load={load} atMs={atMs} />
-      {atMs === null ? <Servers assessment={assessment} /> : <PastMoment assessment={assessment} atMs={atMs} />}
+      <Known assessment={assessment} />
+      {/* Its axis ends now, whatever moment is shown. */}
+      <Then.Provider value={null}>
+        <Timeline clusterId={assessment.clusterId} load={load} atMs={atMs} />
+      </Then.Provider>
+      <Servers assessment={assessment} />
     </>
   );
 }
 
-function Now({ assessment }: { readonly assessment: Assessment }): ReactElement {
+function Known({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { word } = useWords();
   const { clusterId, findings, recoveries, tolerances, ifGone } = assessment;
-  const topology = useUnchanged(assessment.topology ?? topologyOf(assessment));
+  const isOld = useIsStale(assessment);
+  const topology = useUnchanged(topologyOf(isOld ? { ...assessment, recoveries: noRecoveries } : assessment));
   const members = useUnchanged(assessment.members.map(({ member, role, level }) => ({ member, role, level })));
-  const isCopied = topology.groups.some(({ links }) => links.length > 0);
+  const isCopied = topology.groups.some(({ title, links }) => title === null && links.length > 0);
   return (
     <>
-      <Findings clusterId={clusterId} findings={findings} recoveries={recoveries} />
+      <Findings
+        clusterId={clusterId}
+        findings={findings}
+        isOld={isOld}
+        recoveries={isOld ? noRecoveries : recoveries}
+      />
       <div className="columns">
         <section className="card pad">
           <h2 style={{ marginBottom: 10 }}>{word(isCopied ? "ui/topology" : "ui/topology-roles")}</h2>

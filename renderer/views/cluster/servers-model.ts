@@ -53,6 +53,7 @@ const telling = [
   "figure.latency",
   "figure.quotaUsed",
   "figure.usable",
+  "figure.compactionsPending",
 ];
 const ofHosts = ["linux/figure.cpu", "linux/figure.memoryUsed", "linux/figure.fullestDisk"];
 const mostOfEngine = 2;

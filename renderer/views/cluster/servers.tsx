@@ -1,11 +1,12 @@
 import { Button, Menu } from "@mantine/core";
 import { IconCheck, IconChevronDown, IconChevronUp, IconColumns3 } from "@tabler/icons-react";
-import { useState, type CSSProperties, type ReactElement } from "react";
+import { memo, useState, type CSSProperties, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/assessment";
 import type { Figure } from "../../../contract/figure";
 import { useWords } from "../../i18n/words";
 import { FigureText } from "../../parts/figure-text";
 import { LevelSign } from "../../parts/level-sign";
+import { useUnchanged } from "../../state/use-unchanged";
 import {
   columnsOf,
   isUse,
@@ -22,8 +23,8 @@ import { useKeptColumns } from "./kept-columns";
 export function Servers({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { word } = useWords();
   const rows = serverRows(assessment);
-  const all = columnsOf(rows);
-  const [columns, keepColumns] = useKeptColumns(assessment.engine, all, standardColumns(all));
+  const all = useUnchanged(columnsOf(rows));
+  const [columns, keepColumns] = useKeptColumns(assessment.engine, all, standardColumns);
   const [order, setOrder] = useState<Order | null>(null);
   const turn = (column: string | null): void =>
     setOrder(order?.column === column && !order.isFalling ? { column, isFalling: true } : { column, isFalling: false });
@@ -128,11 +129,13 @@ function Cell(parts: {
   );
 }
 
-function ColumnChoice(parts: {
+interface ColumnChoiceProps {
   readonly all: readonly string[];
   readonly chosen: readonly string[];
   readonly choose: (columns: readonly string[]) => void;
-}): ReactElement {
+}
+
+const ColumnChoice = memo(function ColumnChoice(parts: ColumnChoiceProps): ReactElement {
   const { word } = useWords();
   const { all, chosen, choose } = parts;
   return (
@@ -160,4 +163,4 @@ function ColumnChoice(parts: {
       </Menu.Dropdown>
     </Menu>
   );
-}
+});

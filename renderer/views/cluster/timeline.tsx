@@ -89,6 +89,7 @@ export const Timeline = memo(function Timeline({ clusterId, load, atMs }: Timeli
       )}
       {past !== null && (
         <Happenings
+          clusterId={clusterId}
           all={happened}
           show={(chosenMs) => lookAt(clusterId, chosenMs)}
           showLogs={(chosenMs) => go({ kind: "cluster", clusterId, page: "logs", atMs: chosenMs })}

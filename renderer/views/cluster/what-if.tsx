@@ -3,6 +3,7 @@ import type { Assessment } from "../../../contract/assessment";
 import { bySeverity } from "../../../contract/level";
 import type { IfGone, Tolerance } from "../../../contract/tolerance";
 import { useWords } from "../../i18n/words";
+import { useLastTime } from "../recovery/last-time";
 
 /** More kinds of end than this are told by the first. */
 const mostOutcomes = 8;
@@ -20,7 +21,7 @@ export const WhatIf = memo(function WhatIf({
       <ul className="events named outcomes">
         {alike(ifGone)
           .slice(0, mostOutcomes)
-          .map(({ members, level, outcome }) => (
+          .map(({ members, level, outcome, notes = [], action }) => (
             <li key={members[0]}>
               <span className="strong" title={members.join(", ")}>
                 {members.slice(0, mostNames).join(", ")}
@@ -28,6 +29,12 @@ export const WhatIf = memo(function WhatIf({
               </span>
               <span className={level === "ok" ? undefined : "told"} data-level={level}>
                 {said(outcome)}
+                {notes.length > 0 && (
+                  <span className="dim small" style={{ display: "block" }}>
+                    {notes.map((one) => said(one)).join(" ")}
+                  </span>
+                )}
+                {action !== undefined && <LastTime action={action} />}
               </span>
             </li>
           ))}
@@ -40,6 +47,11 @@ export const WhatIf = memo(function WhatIf({
     </section>
   );
 });
+
+function LastTime({ action }: { readonly action: string }): ReactElement | null {
+  const told = useLastTime(action);
+  return told === null ? null : <span className="dim small">{told}</span>;
+}
 
 function ToleranceRow({ object, tolerates, needs, has, isAside }: Tolerance): ReactElement {
   const { word, said } = useWords();
@@ -64,7 +76,7 @@ function ToleranceRow({ object, tolerates, needs, has, isAside }: Tolerance): Re
 function alike(all: readonly IfGone[]): readonly (Omit<IfGone, "member"> & { readonly members: readonly string[] })[] {
   const groups = new Map<string, IfGone[]>();
   for (const one of all) {
-    const key = JSON.stringify([one.level, one.outcome]);
+    const key = JSON.stringify([one.level, one.outcome, one.notes]);
     groups.set(key, [...(groups.get(key) ?? []), one]);
   }
   return [...groups.values()]

@@ -30,6 +30,7 @@ export function Witnesses({ tables }: { readonly tables: readonly WitnessTable[]
 function Question({ table }: { readonly table: WitnessTable }): ReactElement {
   const { word, known } = useWords();
   const most = saidByMost(table);
+  const text = table.verdict !== "broken" && most !== null ? known(most) : "";
   const heard = table.witnesses.filter(({ says }) => says.state === "known").length;
   return (
     <li>
@@ -37,7 +38,9 @@ function Question({ table }: { readonly table: WitnessTable }): ReactElement {
         <summary className="question">
           <LevelSign level={levels[table.verdict]} />
           <span className="strong">{word(table.claim)}</span>
-          <span className="cut">{table.verdict !== "broken" && most !== null ? known(most) : ""}</span>
+          <span className="cut" title={text}>
+            {text}
+          </span>
           <span className="told nowrap" data-level={levels[table.verdict]}>
             {table.verdict === "unknown"
               ? word("ui/heard-of", { heard, all: table.witnesses.length })

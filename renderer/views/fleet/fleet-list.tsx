@@ -3,9 +3,11 @@ import type { ClusterSummary } from "../../../contract/assessment";
 import { saidOf } from "../../../contract/findings";
 import { environments, type Environment } from "../../../contract/inventory";
 import { useWords } from "../../i18n/words";
+import { useClock, useThen } from "../../parts/clock";
 import { DayStrip } from "../../parts/day-strip";
-import { LevelSign, useLevelNow } from "../../parts/level-sign";
-import { useBriefAge } from "../../parts/time";
+import { LevelSign, useIsStale, useLevelNow } from "../../parts/level-sign";
+import { MutedSign } from "../../parts/mute-menu";
+import { At, useBriefAge } from "../../parts/time";
 import { useFilterKey } from "../../finding/keys";
 import { go } from "../../state/store";
 import { matches, type FleetParts } from "./fleet-model";
@@ -21,17 +23,20 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
   const { word, said, has } = useWords();
   const [environment, setEnvironment] = useState<Environment | null>(null);
   const [text, setText] = useState("");
+  const isNow = useThen().atMs === undefined;
   const filter = useRef<HTMLInputElement>(null);
   useFilterKey(filter);
-  const all = [...parts.critical, ...parts.needLook, ...parts.well];
+  const all = [...parts.critical, ...parts.needLook, ...parts.unread, ...parts.well];
   const used = environments.filter((one) => all.some((cluster) => cluster.environment === one));
   const isShown = (one: ClusterSummary): boolean =>
     (environment === null || one.environment === environment) &&
-    matches(text, [one.name, titleOf(one), one.worstFinding === null ? "" : said(saidOf(one.worstFinding, has))]);
+    (text === "" ||
+      matches(text, [one.name, titleOf(one), one.worstFinding === null ? "" : said(saidOf(one.worstFinding, has))]));
   const titleOf = ({ engine }: ClusterSummary): string => (has(`${engine}/title`) ? word(`${engine}/title`) : engine);
   const critical = parts.critical.filter((one) => text !== "" || !cards.includes(one));
   const groups = [
     { code: "ui/part.need-look", rows: [...critical, ...parts.needLook].filter(isShown) },
+    { code: "ui/part.unread", rows: parts.unread.filter(isShown) },
     { code: "ui/part.well", rows: parts.well.filter(isShown) },
   ].filter(({ rows }) => rows.length > 0);
   return (
@@ -65,11 +70,13 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
       </div>
       <div className="rows fleet-list" role="table" aria-label={word("ui/clusters")}>
         <div className="head" role="row">
-          {["ui/cluster", "ui/now", "ui/health-day"].map((code) => (
+          {["ui/cluster", "ui/now"].map((code) => (
             <span key={code} role="columnheader">
               {word(code)}
             </span>
           ))}
+          {/* Its strip ends now, whatever moment is shown. */}
+          {isNow ? <span role="columnheader">{word("ui/health-day")}</span> : <span role="cell" />}
           {["ui/spare", "ui/hosts"].map((code) => (
             <span key={code} role="columnheader" className="right" title={word(`${code}-help`)}>
               {word(code)}
@@ -103,7 +110,10 @@ const FleetRow = memo(function FleetRow({
 }): ReactElement {
   const { word } = useWords();
   const level = useLevelNow(cluster);
-  const { clusterId, tolerates, reachableNodeCount, nodes } = cluster;
+  const then = useThen();
+  const { clusterId, nodes } = cluster;
+  const isOld = useIsStale(cluster);
+  const { tolerates, reachableNodeCount } = isOld ? { tolerates: null, reachableNodeCount: null } : cluster;
   const isWhole = reachableNodeCount === nodes.length;
   return (
     <div role="row" className={level === "ok" ? "leads calm" : "leads"}>
@@ -112,7 +122,7 @@ const FleetRow = memo(function FleetRow({
         <button
           type="button"
           className="plain-button strong cut covers-row"
-          onClick={() => go({ kind: "cluster", clusterId, page: "overview" })}
+          onClick={() => go({ kind: "cluster", clusterId, page: "overview", ...then })}
         >
           {cluster.name}
         </button>
@@ -121,14 +131,13 @@ const FleetRow = memo(function FleetRow({
             {word("ui/environment-short.production")}
           </span>
         )}
+        <MutedSign mute={cluster.mute} />
         <span className="dim small cut gives-way">{engine}</span>
       </span>
       <span role="cell">
-        <Now cluster={cluster} />
+        <Now cluster={cluster} isOld={isOld} />
       </span>
-      <span role="cell">
-        <DayStrip clusterId={clusterId} />
-      </span>
+      <span role="cell">{then.atMs === undefined && <DayStrip clusterId={clusterId} />}</span>
       <span
         role="cell"
         className={tolerates !== null && tolerates <= 0 ? "right strong told" : "right"}
@@ -144,13 +153,22 @@ const FleetRow = memo(function FleetRow({
 });
 
 /** What is to be said of a cluster, and nothing of one that is well. */
-function Now({ cluster }: { readonly cluster: ClusterSummary }): ReactElement | null {
+function Now({ cluster, isOld }: { readonly cluster: ClusterSummary; readonly isOld: boolean }): ReactElement | null {
   const { word, said, has } = useWords();
   const { worstFinding, takenAt } = cluster;
-  const level = useLevelNow(cluster);
+  // The healthy clusters of a very large fleet are read minutes apart.
+  const isSeldom = cluster.staleAfterMs > 120_000;
   if (takenAt === null) return <span className="dim">{word("ui/never")}</span>;
-  if (worstFinding === null) return level === "ok" ? null : <span className="told">{word("ui/long-unread")}</span>;
-  const text = said(saidOf(worstFinding, has));
+  const text = worstFinding === null ? word(`ui/level.${cluster.level}`) : said(saidOf(worstFinding, has));
+  if (isOld)
+    return (
+      <div className="dim cut" title={text}>
+        {word("ui/last-read")} <At atMs={takenAt} />
+        {word("ui/colon")}
+        {text}
+      </div>
+    );
+  if (worstFinding === null) return isSeldom ? <ReadLongAgo atMs={takenAt} /> : null;
   return (
     <span className="row">
       <span className="cut told" data-level={worstFinding.level} style={{ fontWeight: 500 }} title={text}>
@@ -159,6 +177,15 @@ function Now({ cluster }: { readonly cluster: ClusterSummary }): ReactElement | 
       <Since atMs={worstFinding.firstSeenAt} />
     </span>
   );
+}
+
+function ReadLongAgo({ atMs }: { readonly atMs: number }): ReactElement | null {
+  const { word } = useWords();
+  return useClock((now) => now - atMs > 60_000) ? (
+    <span className="dim small">
+      {word("ui/last-read")} <At atMs={atMs} />
+    </span>
+  ) : null;
 }
 
 function Since({ atMs }: { readonly atMs: number }): ReactElement {

@@ -29,6 +29,8 @@ export function worstFirst<T extends Placed>(fleet: readonly T[]): readonly T[] 
 export interface FleetParts {
   readonly critical: readonly ClusterSummary[];
   readonly needLook: readonly ClusterSummary[];
+  /** Not since the start, or since the desktop was away; nothing bad is known of them. */
+  readonly unread: readonly ClusterSummary[];
   readonly well: readonly ClusterSummary[];
 }
 
@@ -39,9 +41,11 @@ export function partsOf(fleet: readonly ClusterSummary[], levels: readonly Level
     (one, other) =>
       bySeverity(now.get(one) ?? "unknown", now.get(other) ?? "unknown") || one.name.localeCompare(other.name),
   );
+  const isUnread = (one: ClusterSummary): boolean => one.staleAfterMs <= 0 && now.get(one) === "unknown";
   return {
     critical: sorted.filter((one) => now.get(one) === "critical"),
-    needLook: sorted.filter((one) => !["critical", "ok"].includes(now.get(one) ?? "")),
+    needLook: sorted.filter((one) => !["critical", "ok"].includes(now.get(one) ?? "") && !isUnread(one)),
+    unread: sorted.filter(isUnread),
     well: sorted.filter((one) => now.get(one) === "ok"),
   };
 }

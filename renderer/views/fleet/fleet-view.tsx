@@ -1,14 +1,16 @@
 import { Button } from "@mantine/core";
 import { IconFileImport, IconPlus } from "@tabler/icons-react";
-import { lazy, Suspense, useMemo, useState, type ReactElement } from "react";
+import { lazy, Suspense, useMemo, useRef, useState, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/assessment";
 import type { Level } from "../../../contract/health";
 import { levelNow } from "../../../contract/level";
 import { useWords } from "../../i18n/words";
 import { useClock } from "../../parts/clock";
+import { ReportMenu } from "../../parts/report-menu";
 import { useStore } from "../../state/store";
-import { partsOf, type FleetParts } from "./fleet-model";
+import { partsOf } from "./fleet-model";
 import { FleetList } from "./fleet-list";
+import { Headline } from "./headline";
 import { IncidentCard } from "./incident-card";
 import { SinceLooked } from "./since-looked";
 
@@ -25,6 +27,7 @@ export function FleetView(): ReactElement {
   const fleet = useMemo(() => known && [...known.values()], [known]);
   const levels = useClock((now) => (fleet ?? []).map((one) => levelNow(one, now)).join(" "));
   const [dialog, setDialog] = useState<"add" | "import" | null>(null);
+  const importButton = useRef<HTMLButtonElement>(null);
   const parts = partsOf(fleet ?? [], levels.split(" ") as Level[]);
   const cards = parts.critical.slice(0, mostCards);
   return (
@@ -35,7 +38,9 @@ export function FleetView(): ReactElement {
           {fleet !== null && fleet.length > 0 && <Size fleet={fleet} />}
         </div>
         <div className="row">
+          {fleet !== null && fleet.length > 0 && <ReportMenu clusterId={null} />}
           <Button
+            ref={importButton}
             variant="default"
             leftSection={<IconFileImport size={16} aria-hidden />}
             onClick={() => setDialog("import")}
@@ -63,30 +68,15 @@ export function FleetView(): ReactElement {
       )}
       <Suspense>
         <AddCluster isOpen={dialog === "add"} close={() => setDialog(null)} />
-        <ImportHosts isOpen={dialog === "import"} close={() => setDialog(null)} />
+        <ImportHosts
+          isOpen={dialog === "import"}
+          close={() => {
+            setDialog(null);
+            importButton.current?.focus();
+          }}
+        />
       </Suspense>
     </>
-  );
-}
-
-/** The answer to the first question, in words. */
-function Headline({ parts, isRead }: { readonly parts: FleetParts; readonly isRead: boolean }): ReactElement {
-  const { word } = useWords();
-  const { critical, needLook, well } = parts;
-  if (!isRead) return <h1>{word("ui/loading")}</h1>;
-  if (critical.length + needLook.length + well.length === 0) return <h1>{word("ui/empty")}</h1>;
-  if (critical.length + needLook.length === 0) return <h1>{word("ui/all-well")}</h1>;
-  return (
-    <h1 aria-live="polite">
-      {critical.length > 0 && (
-        <span className="told" data-level="critical">
-          {word("ui/are-critical", { count: critical.length })}
-        </span>
-      )}
-      {critical.length > 0 && needLook.length > 0 && word("ui/comma")}
-      {needLook.length > 0 &&
-        word(critical.length > 0 ? "ui/more-need-look" : "ui/need-look", { count: needLook.length })}
-    </h1>
   );
 }
 

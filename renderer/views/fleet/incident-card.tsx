@@ -4,8 +4,10 @@ import type { ClusterSummary } from "../../../contract/assessment";
 import { saidOf } from "../../../contract/findings";
 import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
-import { LevelSign } from "../../parts/level-sign";
-import { At, useBriefAge } from "../../parts/time";
+import { useThen } from "../../parts/clock";
+import { LevelSign, useIsStale } from "../../parts/level-sign";
+import { Muted } from "../../parts/mute-menu";
+import { At, Read, useBriefAge } from "../../parts/time";
 import { EnvironmentTag } from "../../parts/environment-tag";
 import { go } from "../../state/store";
 
@@ -17,7 +19,10 @@ export const IncidentCard = memo(function IncidentCard({
 }): ReactElement {
   const { word, said, has } = useWords();
   const acts = useActWords();
-  const { clusterId, worstFinding, consequences, act } = cluster;
+  const then = useThen();
+  const { clusterId, worstFinding, consequences } = cluster;
+  const isOld = useIsStale(cluster);
+  const act = isOld ? null : cluster.act;
   return (
     <section className="incident" data-level="critical" aria-label={cluster.name}>
       <LevelSign level="critical" size={22} />
@@ -25,9 +30,11 @@ export const IncidentCard = memo(function IncidentCard({
         <h2>
           {cluster.name} <EnvironmentTag environment={cluster.environment} />
         </h2>
+        <Muted mute={cluster.mute} />
         {worstFinding !== null && (
           <p className="strong" style={{ marginTop: 2 }}>
-            {said(saidOf(worstFinding, has))} <For sinceMs={worstFinding.firstSeenAt} />
+            {said(saidOf(worstFinding, has))}{" "}
+            {isOld ? <Read {...cluster} /> : <For sinceMs={worstFinding.firstSeenAt} />}
           </p>
         )}
         {consequences.length > 0 && (
@@ -36,12 +43,13 @@ export const IncidentCard = memo(function IncidentCard({
         {act !== null && (
           <p className="dim" style={{ marginTop: 2 }}>
             {acts.title(act)}
-            {word("ui/colon")} {acts.effect(act)}
+            {word("ui/colon")}
+            {acts.effect(act)}
           </p>
         )}
       </div>
       <div className="row">
-        <Button variant="default" onClick={() => go({ kind: "cluster", clusterId, page: "overview" })}>
+        <Button variant="default" onClick={() => go({ kind: "cluster", clusterId, page: "overview", ...then })}>
           {word("ui/open")}
         </Button>
         {act !== null && (

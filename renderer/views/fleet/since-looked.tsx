@@ -6,7 +6,7 @@ import { At } from "../../parts/time";
 import { briefAge } from "../../parts/time-model";
 import { useAllDays, useDaysOf } from "../../state/days";
 import { useLookedAt } from "../../state/looked";
-import { go } from "../../state/store";
+import { go, lookAt } from "../../state/store";
 import { troublesSince } from "./troubles-model";
 
 const most = 8;
@@ -19,21 +19,32 @@ export function SinceLooked({ fleet }: { readonly fleet: readonly ClusterSummary
   useDaysOf(fleet.map(({ clusterId }) => clusterId));
   if (lookedAt === null) return null;
   const troubles = troublesSince(fleet, days, lookedAt);
+  const isRead = fleet.every(({ clusterId }) => clusterId in days);
   return (
     <section className="card pad">
       <div className="row between">
         <h2>{word("ui/since-looked")}</h2>
-        <span className="dim small">
+        <button
+          type="button"
+          className="plain-button link small"
+          title={word("ui/look-back.hint")}
+          onClick={() => go({ kind: "fleet", atMs: lookedAt })}
+        >
           <At atMs={lookedAt} />
-        </span>
+        </button>
       </div>
-      {troubles.length === 0 && <p className="dim">{word("ui/since-looked-nothing")}</p>}
+      {troubles.length === 0 && <p className="dim">{word(isRead ? "ui/since-looked-nothing" : "ui/loading")}</p>}
       <ul className="events timed">
         {troubles.slice(0, most).map(({ cluster, span, isOver }) => (
           <li key={`${cluster.clusterId} ${span.fromMs}`}>
-            <span className="dim">
+            <button
+              type="button"
+              className="plain-button link"
+              title={word("ui/look-back.hint")}
+              onClick={() => lookAt(cluster.clusterId, span.fromMs)}
+            >
               <At atMs={span.fromMs} />
-            </span>
+            </button>
             <LevelSign level={span.level} />
             <span>
               <button

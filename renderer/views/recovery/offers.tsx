@@ -62,14 +62,15 @@ function Offer({ offer, isBlocked, draw }: OfferProps): ReactElement {
   const open = offer.targets.filter(({ objections }) => objections.length === 0);
   const barred = offer.targets.filter(({ objections }) => objections.length > 0);
   return (
-    <div>
+    <div data-action={action}>
       <span className="strong">{word(action)}</span>
       <span className="small">
         <RiskText risk={offer.risk} />
         {barred.map(({ target, objections }) => (
           <span key={target} className="dim" style={{ display: "block" }}>
             {target}
-            {word("ui/colon")} {objections.map(said).join(" ")}
+            {word("ui/colon")}
+            {objections.map(said).join(" ")}
           </span>
         ))}
       </span>
@@ -116,7 +117,8 @@ function Reasons({ offers }: { readonly offers: readonly RecoveryOffer[] }): Rea
               targets.map((one) => (
                 <span key={one.target} style={{ display: "block" }}>
                   {one.target}
-                  {word("ui/colon")} {one.objections.map(said).join(" ")}
+                  {word("ui/colon")}
+                  {one.objections.map(said).join(" ")}
                 </span>
               ))}
           </span>

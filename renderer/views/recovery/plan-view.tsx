@@ -7,7 +7,8 @@ import {
   IconHourglassLow,
   IconTarget,
 } from "@tabler/icons-react";
-import { useState, type KeyboardEvent, type ReactElement } from "react";
+import { useState, type ReactElement } from "react";
+import { objectionsSince } from "../../../contract/acts";
 import type { Assessment } from "../../../contract/assessment";
 import type { Plan } from "../../../contract/recovery";
 import type { Sentence } from "../../../contract/sentence";
@@ -17,8 +18,10 @@ import { useWords } from "../../i18n/words";
 import { useClock } from "../../parts/clock";
 import { useBriefAge } from "../../parts/time";
 import { ask, keepRun } from "../../state/store";
+import { ApproveButton, TypedConfirmation } from "./confirm";
 import { LastLag, useLastLag } from "./last-lag";
 import { useLastTime } from "./last-time";
+import { OwnCommand } from "./own-command";
 import { PlanSteps } from "./plan-steps";
 import { Stages } from "./stages";
 
@@ -28,13 +31,19 @@ interface PlanViewProps {
   /** Why it may not run now, such as readings grown old; null when it may. */
   readonly obstacle: Sentence | null;
   readonly close: () => void;
+  /** Plans the same anew with a command of the person's own. */
+  readonly draw: (command: string) => void;
 }
 
 /** A plan to read and to approve: what is done on the left, what it means on the right, the decision always in sight. */
-export function PlanView({ plan, assessment, obstacle, close }: PlanViewProps): ReactElement {
+export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewProps): ReactElement {
   const { word, said } = useWords();
   const { title } = useActWords();
   const isExpired = useClock((now) => now >= plan.expiresAt);
+  const since = objectionsSince(plan, assessment);
+  const [typed, setTyped] = useState(plan.command ?? "");
+  /** What is read is what runs: a command that was only typed is in no plan yet. */
+  const isPlanned = typed.trim() === (plan.command ?? "");
   return (
     <>
       <div className="row between wraps">
@@ -44,7 +53,12 @@ export function PlanView({ plan, assessment, obstacle, close }: PlanViewProps): 
         <Stages now="plan" />
       </div>
       <div className="beside">
-        <PlanSteps steps={plan.steps} />
+        <div className="stack">
+          <PlanSteps steps={plan.steps} />
+          {plan.command !== null && (
+            <OwnCommand command={plan.command} typed={typed} type={setTyped} draw={() => draw(typed.trim())} />
+          )}
+        </div>
         <div className="stack">
           <Meaning plan={plan} assessment={assessment} />
           <Checked plan={plan} />
@@ -52,8 +66,13 @@ export function PlanView({ plan, assessment, obstacle, close }: PlanViewProps): 
       </div>
       <div className="foot">
         {obstacle !== null && <Alert color="orange">{said(obstacle)}</Alert>}
+        {since.length > 0 && (
+          <Alert color="orange" title={word("ui/plan-overtaken")}>
+            {since.map((one) => said(one)).join(" ")}
+          </Alert>
+        )}
         {isExpired && <Alert color="orange">{word("ui/plan-expired")}</Alert>}
-        <Approval plan={plan} isOpen={obstacle === null && !isExpired} close={close} />
+        <Approval plan={plan} isOpen={obstacle === null && !isExpired && isPlanned} close={close} />
       </div>
     </>
   );
@@ -156,7 +175,6 @@ function Approval({ plan, isOpen, close }: ApprovalProps): ReactElement {
     close();
   }
 
-  const refuse = (event: { preventDefault: () => void }): void => event.preventDefault();
   return (
     <div className="approval">
       <TextInput
@@ -166,31 +184,14 @@ function Approval({ plan, isOpen, close }: ApprovalProps): ReactElement {
         onChange={(event) => setReason(event.currentTarget.value)}
       />
       {plan.confirmation.kind === "type" && (
-        <TextInput
-          className="grow"
-          label={word("ui/confirm-type", { text: plan.confirmation.text })}
-          aria-label={word("ui/confirm")}
-          value={typed}
-          onChange={(event) => setTyped(event.currentTarget.value)}
-          onPaste={refuse}
-          onDrop={refuse}
-          autoComplete="off"
-          spellCheck={false}
-        />
+        <TypedConfirmation text={plan.confirmation.text} typed={typed} type={setTyped} />
       )}
       <Button variant="default" size="sm" onClick={close}>
         {word("ui/cancel")}
       </Button>
-      <Button
-        color="red"
-        size="sm"
-        disabled={!isConfirmed || !isOpen}
-        loading={isAsking}
-        onKeyDown={(event: KeyboardEvent) => event.key === "Enter" && event.preventDefault()}
-        onClick={() => void approve()}
-      >
+      <ApproveButton isOpen={isConfirmed && isOpen} isAsking={isAsking} approve={approve}>
         {plan.undoes === null ? title(plan) : word("ui/run-undo")}
-      </Button>
+      </ApproveButton>
     </div>
   );
 }

@@ -58,7 +58,7 @@ export function Receipt({ run, assessment }: ReceiptProps): ReactElement {
   const [outcome = word("ui/run.done"), ...alsoSeen] = run.goal.map(said);
   const costs = [story.downFor, word("ui/run-took", { took }), lag].filter((one) => one !== null).join(" ");
   const forChat = [
-    `${assessment.name}${word("ui/colon")} ${title(run)}`,
+    `${assessment.name}${word("ui/colon")}${title(run)}`,
     outcome,
     costs,
     ...story.lines.map(({ atMs, text }) => `${clockTime(atMs, run.approvedAt, language, true)} ${text}`),
@@ -99,7 +99,7 @@ export function Receipt({ run, assessment }: ReceiptProps): ReactElement {
             <RunSteps steps={run.steps} nodes={assessment.nodes} />
           </details>
         </section>
-        <LeftToDo assessment={assessment} />
+        <LeftToDo assessment={assessment} isReadSince={assessment.takenAt >= (run.steps.at(-1)?.startedAt ?? 0)} />
       </div>
     </>
   );
@@ -203,7 +203,13 @@ function Copy({ text }: { readonly text: string }): ReactElement {
 }
 
 /** What is still found of the cluster: the recovery brought it back, not always whole. */
-function LeftToDo({ assessment }: { readonly assessment: Assessment }): ReactElement {
+function LeftToDo({
+  assessment,
+  isReadSince,
+}: {
+  readonly assessment: Assessment;
+  readonly isReadSince: boolean;
+}): ReactElement {
   const { word, said, has } = useWords();
   const { title } = useActWords();
   const { clusterId, findings, recoveries } = assessment;
@@ -211,7 +217,7 @@ function LeftToDo({ assessment }: { readonly assessment: Assessment }): ReactEle
   return (
     <section className="card pad">
       <h2>{word("ui/left-to-do")}</h2>
-      {left.length === 0 && <p className="dim">{word("ui/nothing-left")}</p>}
+      {left.length === 0 && <p className="dim">{word(isReadSince ? "ui/nothing-left" : "ui/loading")}</p>}
       <ul className="events">
         {left.slice(0, mostLeft).map((one) => {
           const [act] = actsFor(one, findings, recoveries).filter(({ objections }) => objections.length === 0);

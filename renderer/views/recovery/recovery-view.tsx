@@ -13,8 +13,11 @@ import { useNow } from "../../parts/clock";
 import { At } from "../../parts/time";
 import type { Wanted } from "../../state/place";
 import { ask, stay, useStore } from "../../state/store";
+import { ByItselfCard } from "./by-itself-card";
 import { Offers } from "./offers";
 import { PlanView } from "./plan-view";
+import { Practise } from "./practise";
+import type { PlanAfter } from "./run-asks";
 import { RunView } from "./run-view";
 
 interface RecoveryViewProps {
@@ -47,11 +50,22 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
     if (answer?.state === "planned") setPlan(answer.plan);
     if (answer?.state === "refused") setRefusal(answer.objections);
   }
-  const planUndo = ({ runId }: RunRecord): Promise<void> => draw(request("recovery:plan-undo", { runId }));
+  const planAfter: PlanAfter = ({ runId }, what) => draw(request(`recovery:plan-${what}`, { runId }));
   useWanted(clusterId, wanted, draw);
 
   if (plan !== null)
-    return <PlanView plan={plan} assessment={assessment} obstacle={obstacle} close={() => setPlan(null)} />;
+    return (
+      <PlanView
+        key={plan.planId}
+        plan={plan}
+        assessment={assessment}
+        obstacle={refusal[0] ?? obstacle}
+        close={() => setPlan(null)}
+        draw={(command) =>
+          void draw(request("recovery:plan", { clusterId, action: plan.action, target: plan.target, command }))
+        }
+      />
+    );
   // What is under way, or waits for a word, comes before what else could be done.
   const [newest, ...older] = own;
   const isFirst = newest !== undefined && (isOwed(newest) || newest.needsAcknowledgement);
@@ -60,7 +74,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
     <>
       {obstacles.length > 0 && <NotNow reasons={obstacles} />}
       {refusal.length > 0 && <NotNow reasons={refusal} />}
-      {isFirst && <RunView run={newest} assessment={assessment} planUndo={planUndo} />}
+      {isFirst && <RunView run={newest} assessment={assessment} planAfter={planAfter} />}
       {!(isFirst && isOwed(newest)) && (
         <Offers
           assessment={assessment}
@@ -68,6 +82,8 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
           draw={(chosen) => void draw(request("recovery:plan", { clusterId, ...chosen }))}
         />
       )}
+      <ByItselfCard assessment={assessment} />
+      <Practise key={clusterId} nodes={assessment.nodes} recoveries={assessment.recoveries} />
       <section className="card">
         <h2 style={{ padding: "10px 14px 6px" }}>{word("ui/runs")}</h2>
         {journal.problem !== null && <Alert color="orange">{word("ui/runs-not-all")}</Alert>}
@@ -78,7 +94,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
         )}
         <ul className="plain-list findings">
           {past.map((run) => (
-            <PastRun key={run.runId} run={run} assessment={assessment} planUndo={planUndo} />
+            <PastRun key={run.runId} run={run} assessment={assessment} planAfter={planAfter} />
           ))}
         </ul>
       </section>
@@ -104,7 +120,7 @@ function useWanted(
 function PastRun(parts: {
   readonly run: RunRecord;
   readonly assessment: Assessment;
-  readonly planUndo: (run: RunRecord) => Promise<void>;
+  readonly planAfter: PlanAfter;
 }): ReactElement {
   const { word } = useWords();
   const { title } = useActWords();

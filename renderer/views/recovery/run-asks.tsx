@@ -1,6 +1,7 @@
 import { Button, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { RunRecord } from "../../../contract/recovery";
+import { turnsLeftBy } from "../../../contract/turns";
 import { request } from "../../api";
 import { useWords } from "../../i18n/words";
 import { ask, keepRun } from "../../state/store";
@@ -8,13 +9,16 @@ import { ask, keepRun } from "../../state/store";
 export const underWay: readonly RunRecord["state"][] = ["approved", "running", "verifying", "undoing"];
 const settled: readonly RunRecord["state"][] = ["done", "failed", "stopped"];
 
+/** Plans what takes a run back, or what it left to do. */
+export type PlanAfter = (run: RunRecord, what: "undo" | "rest") => Promise<void>;
+
 interface RunAsksProps {
   readonly run: RunRecord;
-  readonly planUndo: (run: RunRecord) => Promise<void>;
+  readonly planAfter: PlanAfter;
 }
 
 /** What may be asked of a run where it stands now. */
-export function RunAsks({ run, planUndo }: RunAsksProps): ReactElement {
+export function RunAsks({ run, planAfter }: RunAsksProps): ReactElement {
   const { word, said } = useWords();
   const { runId, undoObstacle, state } = run;
   const isStopAsked = run.acts.at(-1)?.kind === "stop-asked";
@@ -26,10 +30,10 @@ export function RunAsks({ run, planUndo }: RunAsksProps): ReactElement {
     <>
       {underWay.includes(state) && state !== "verifying" && (
         <div className="row">
-          <Button color="orange" disabled={isStopAsked} onClick={() => void put(request("recovery:stop", { runId }))}>
+          <Button color="red.9" disabled={isStopAsked} onClick={() => void put(request("recovery:stop", { runId }))}>
             {word(isStopAsked ? "ui/stopping" : "ui/stop")}
           </Button>
-          <span className="dim">{word("ui/stop-help")}</span>
+          <span className="dim">{word(run.rolling === undefined ? "ui/stop-help" : "ui/stop-help.rolling")}</span>
         </div>
       )}
       {state === "in-doubt" && (
@@ -37,9 +41,10 @@ export function RunAsks({ run, planUndo }: RunAsksProps): ReactElement {
           <Button onClick={() => void put(request("recovery:resolve", { runId }))}>{word("ui/resolve")}</Button>
         </div>
       )}
+      <GoOn run={run} planAfter={planAfter} />
       {settled.includes(state) && undoObstacle === null && (
         <div className="row">
-          <Button variant="default" onClick={() => void planUndo(run)}>
+          <Button variant="default" onClick={() => void planAfter(run, "undo")}>
             {word("ui/plan-undo")}
           </Button>
         </div>
@@ -52,6 +57,28 @@ export function RunAsks({ run, planUndo }: RunAsksProps): ReactElement {
       {run.needsAcknowledgement && <Acknowledge run={run} put={put} />}
       {run.acknowledgement !== null && <p className="dim">{word("ui/acknowledged", { note: run.acknowledgement })}</p>}
     </>
+  );
+}
+
+/** The next run waits until somebody has looked at this one, and who goes on with it has. */
+function GoOn({ run, planAfter }: RunAsksProps): ReactElement | null {
+  const { word } = useWords();
+  const turns = turnsLeftBy(run);
+  if (turns === null || (run.state === "in-doubt" && run.needsAcknowledgement)) return null;
+  const note = word("ui/turns", { done: turns.done.join(", "), left: turns.left.join(", ") });
+  const goOn = async (): Promise<void> => {
+    const seen = run.needsAcknowledgement
+      ? await ask(request("recovery:acknowledge", { runId: run.runId, note }))
+      : run;
+    if (seen === null) return;
+    keepRun(seen);
+    await planAfter(seen, "rest");
+  };
+  return (
+    <div className="row">
+      <Button onClick={() => void goOn()}>{word("ui/plan-rest")}</Button>
+      <span className="dim">{note}</span>
+    </div>
   );
 }
 

@@ -102,6 +102,8 @@ function Took({ step: { startedAt, endedAt, state } }: { readonly step: RunStep 
   return <>{text}</>;
 }
 
+const answerMs = 5_000;
+
 /** A command whose host no longer answers goes on there: said as soon as it is seen, not when the deadline is over. */
 function Silence({
   step,
@@ -113,7 +115,15 @@ function Silence({
   const { word } = useWords();
   const { node } = step.step;
   const isSilent = nodes.some((one) => one.node === node && one.reachability.state !== "reachable");
-  if (step.state !== "sent" || !isSilent) return null;
+  const isLate = useClock((now) => step.state === "sent" && now - (step.startedAt ?? now) > answerMs);
+  if (step.state !== "sent") return null;
+  // A cut link is certain only after twenty seconds or more.
+  if (!isSilent)
+    return isLate && step.reason === null ? (
+      <p className="dim" role="status">
+        {word("ui/no-answer-yet", { node })}
+      </p>
+    ) : null;
   return (
     <p className="told" data-level="degraded" role="status">
       {word(step.step.isRemembered ? "ui/host-silent-goes-on" : "ui/host-silent", { node })}

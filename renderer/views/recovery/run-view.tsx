@@ -3,23 +3,24 @@ import { IconAlertTriangle, IconHelpCircle } from "@tabler/icons-react";
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/assessment";
 import type { RunRecord } from "../../../contract/recovery";
+import { turnsLeftBy } from "../../../contract/turns";
 import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
 import { ShownCommand } from "../../parts/shown-command";
 import { At } from "../../parts/time";
 import { Receipt } from "./receipt";
-import { RunAsks, underWay } from "./run-asks";
+import { RunAsks, underWay, type PlanAfter } from "./run-asks";
 import { RunSteps } from "./run-steps";
 import { Stages } from "./stages";
 
 interface RunViewProps {
   readonly run: RunRecord;
   readonly assessment: Assessment;
-  readonly planUndo: (run: RunRecord) => Promise<void>;
+  readonly planAfter: PlanAfter;
 }
 
 /** The run that matters now: live while it is under way, a receipt once it is proven. */
-export function RunView({ run, assessment, planUndo }: RunViewProps): ReactElement {
+export function RunView({ run, assessment, planAfter }: RunViewProps): ReactElement {
   const { word } = useWords();
   const { title } = useActWords();
   const isDone = run.state === "done" || run.state === "undone";
@@ -42,7 +43,7 @@ export function RunView({ run, assessment, planUndo }: RunViewProps): ReactEleme
       ) : (
         <Standing run={run} isLive={underWay.includes(run.state)} assessment={assessment} />
       )}
-      <RunAsks key={run.state} run={run} planUndo={planUndo} />
+      <RunAsks key={run.state} run={run} planAfter={planAfter} />
     </section>
   );
 }
@@ -99,7 +100,8 @@ function HereYouAre({ run }: { readonly run: RunRecord }): ReactElement {
   const unsent = run.steps.filter(({ state }) => state === "skipped").length;
   return (
     <Alert color="orange" icon={<IconAlertTriangle aria-hidden />}>
-      {word("ui/here-you-are", { kept, unsent })} {word(run.undoObstacle === null ? "ui/here-undo" : "ui/here-onward")}
+      {word("ui/here-you-are", { kept, unsent })}{" "}
+      {turnsLeftBy(run) === null && word(run.undoObstacle === null ? "ui/here-undo" : "ui/here-onward")}
     </Alert>
   );
 }

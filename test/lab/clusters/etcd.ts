@@ -23,6 +23,7 @@ ${enable("etcd.service")}
 /** etcd 3.4: members e1 to e3, clients on 2379, peers on 2380. */
 export const etcd: ClusterRecipe = {
   name: "etcd",
+  isScalable: true,
   hosts: [1, 2, 3].map((number) => ({
     name: `e${number}`,
     lastNumber: 60 + number,

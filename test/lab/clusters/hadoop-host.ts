@@ -13,7 +13,7 @@ export function layOut(account: "hdfs" | "yarn", files: Readonly<Record<string, 
   );
   return `
 useradd --system --create-home --shell /bin/bash ${account}
-ln -s ${home} /opt/hadoop
+ln -sfn ${home} /opt/hadoop
 ln -s ${home}/bin/${account} /usr/local/bin/${account}
 mkdir -p /etc/hadoop/conf /var/log/hadoop
 cp ${home}/log4j.properties /etc/hadoop/conf/

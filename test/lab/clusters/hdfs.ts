@@ -5,7 +5,7 @@ import { zookeeper } from "./zookeeper";
 
 /**
  * HDFS 3.4: the active NameNode on h1, its standby on h2, each with its failover controller; a JournalNode, a DataNode with two volumes and a ZooKeeper server on each
- * of h1 to h3. Units are called as Bigtop's packages call them.
+ * of h1 to h3, h1 in a rack of its own. Units are called as Bigtop's packages call them.
  */
 export const hdfs: ClusterRecipe = {
   name: "hdfs",
@@ -16,7 +16,7 @@ export const hdfs: ClusterRecipe = {
     memoryMb: 1280,
     disks: ["/var/lib/hadoop", "/data/1", "/data/2", "/var/lib/zookeeper"],
   })),
-  prepare: (host, all) => `${zookeeper.prepare(host, all)}\n${prepare(host, all)}`,
+  prepare: prepareHdfs,
   bringUp: async (runOn, all) => {
     const masters = all.slice(0, 2);
     const [first = "", second = ""] = masters.map(({ name }) => name);
@@ -60,12 +60,13 @@ async function tellsOf({ address }: PlacedHost): Promise<string> {
   }
 }
 
-function prepare(host: PlacedHost, all: readonly PlacedHost[]): string {
+export function prepareHdfs(host: PlacedHost, all: readonly PlacedHost[], more: Settings = {}): string {
   const isMaster = all.indexOf(host) < 2;
-  return `
-${layOut("hdfs", { "core-site": coreSettings(all), "hdfs-site": hdfsSettings(all) })}
+  return `${zookeeper.prepare(host, all)}
+${layOut("hdfs", { "core-site": coreSettings(all), "hdfs-site": { ...hdfsSettings(all), ...more } })}
 mkdir -p /data/1/hdfs /data/2/hdfs
 touch /etc/hadoop/conf/dfs.exclude
+printf '%s %s\\n' ${all.map(({ address }, at) => `${address} /rack-${at === 0 ? 1 : 2}`).join(" ")} > /etc/hadoop/conf/racks
 # All of a cluster start from copies of the empty namespace that was formatted when Hadoop was laid down.
 cp -r ${home}/journal /var/lib/hadoop/
 ${isMaster ? `cp -r ${home}/name /var/lib/hadoop/` : ""}
@@ -82,6 +83,7 @@ ssh-keygen -q -t ecdsa -N "" -f /etc/ssh/ssh_host_ecdsa_key
 echo HostKey /etc/ssh/ssh_host_ecdsa_key > /etc/ssh/sshd_config.d/fencing.conf
 install -d -m 700 /home/hdfs/.ssh
 install -m 600 ${home}/fencing /home/hdfs/.ssh/id_ecdsa
+install -m 644 ${home}/fencing.pub /home/hdfs/.ssh/id_ecdsa.pub
 install -m 600 ${home}/fencing.pub /home/hdfs/.ssh/authorized_keys`;
 
 /** Failures show within seconds by what is said here and below of times. */
@@ -89,7 +91,10 @@ function coreSettings(all: readonly PlacedHost[]): Settings {
   return {
     "fs.defaultFS": "hdfs://lab",
     "ha.zookeeper.quorum": everywhere(all, 2181, ","),
-    "ha.health-monitor.rpc-timeout.ms": 5000,
+    "net.topology.node.switch.mapping.impl": "org.apache.hadoop.net.TableMapping",
+    "net.topology.table.file.name": "/etc/hadoop/conf/racks",
+    // Longer than a desktop waits, as Hadoop's own 45 s are.
+    "ha.health-monitor.rpc-timeout.ms": 12_000,
     "ipc.client.connect.timeout": 3000,
   };
 }
@@ -126,8 +131,18 @@ function hdfsSettings(all: readonly PlacedHost[]): Settings {
     "dfs.heartbeat.interval": 1,
     "dfs.namenode.heartbeat.recheck-interval": 1000,
     "dfs.namenode.stale.datanode.interval": 5000,
+    // Of so few blocks one would be rounded away.
+    "dfs.namenode.safemode.threshold-pct": 1,
     "dfs.namenode.safemode.extension": 1000,
     "dfs.namenode.decommission.interval": "1s",
     "dfs.datanode.disk.check.min.gap": "1s",
+    "dfs.namenode.reconstruction.pending.timeout-sec": 5,
+    // The first replica stays on the writer's host, however busy that is.
+    "dfs.namenode.redundancy.considerLoad": false,
+    // Some dozen megabytes make the DataNodes uneven, and both balancers take long enough over them to be watched.
+    "dfs.datanode.du.reserved": 384 << 20,
+    "dfs.balancer.getBlocks.min-block-size": 1,
+    "dfs.balancer.max-size-to-move": 2 << 20,
+    "dfs.disk.balancer.max.disk.throughputInMBperSec": 1,
   };
 }

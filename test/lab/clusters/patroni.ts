@@ -4,6 +4,7 @@ import { etcdSettings } from "./etcd";
 /** Patroni 3.0 keeping PostgreSQL 15 on t1 to t3, with an etcd member beside each. */
 export const patroni: ClusterRecipe = {
   name: "patroni",
+  isScalable: true,
   hosts: [1, 2, 3].map((number) => ({
     name: `t${number}`,
     lastNumber: 40 + number,
@@ -32,8 +33,26 @@ ${enable("patroni.service")}
 `,
   bringUp: async (runOn, all) => {
     const ask = "curl -s -m 2 http://127.0.0.1:8008/cluster";
-    const wholeAndOnOneTimeline = /^(?=[^]*"role": "leader")(?:[^]*"state": "running"[^}]*"timeline": 1\b){3}/;
+    const wholeAndOnOneTimeline = new RegExp(
+      String.raw`^(?=[^]*"role": "leader")(?:[^]*"state": "(?:running|streaming)"[^}]*"timeline": 1\b){${all.length}}`,
+    );
     await Promise.all(all.map((host) => untilSays(runOn, host.name, ask, wholeAndOnOneTimeline)));
+  },
+};
+
+/** The same with Patroni 4 in strict synchronous mode: a leader that was replaced can acknowledge nothing. */
+export const patroni4: ClusterRecipe = {
+  ...patroni,
+  name: "patroni-4",
+  layers: [{ name: "patroni", version: "4.0.6" }],
+  prepare: (host, all) => `${patroni.prepare(host, all)}
+echo Environment=PYTHONPATH=/opt/patroni >> /etc/systemd/system/patroni.service.d/lab.conf
+sed -i 's/^  dcs:$/&\\n    synchronous_mode: true\\n    synchronous_mode_strict: true/' /etc/patroni/config.yml
+`,
+  bringUp: async (runOn, all) => {
+    await patroni.bringUp(runOn, all);
+    const ask = "curl -s -m 2 http://127.0.0.1:8008/patroni http://127.0.0.1:8008/cluster";
+    await Promise.all(all.map((host) => untilSays(runOn, host.name, ask, /"version": "4\.[^]*"role": "sync_standby"/)));
   },
 };
 

@@ -1,4 +1,4 @@
-import { enable, networkOf, untilSays, type ClusterRecipe } from "./cluster-recipe";
+import { enable, networkOf, untilSays, type ClusterRecipe, type PlacedHost, type RunOn } from "./cluster-recipe";
 
 const dataDirectory = "/var/lib/postgresql/15/main";
 const asPostgres = "cd / && runuser -u postgres --";
@@ -9,6 +9,7 @@ const asPostgres = "cd / && runuser -u postgres --";
  */
 export const postgresql: ClusterRecipe = {
   name: "postgresql",
+  isScalable: true,
   hosts: [1, 2, 3].map((number) => ({
     name: `p${number}`,
     lastNumber: 30 + number,
@@ -45,23 +46,29 @@ ${host.name === all[0]?.name ? enable("postgresql.service") : `rm -rf ${dataDire
   bringUp: async (runOn, all) => {
     const [primary, ...standbys] = all;
     if (primary === undefined) return;
-    const slots = standbys.map(({ name }) => `select pg_create_physical_replication_slot('slot_${name}', true);`);
     await untilSays(runOn, primary.name, "pg_isready", "accepting");
     await runOn(
       primary.name,
-      `${asPostgres} psql -qX -v ON_ERROR_STOP=1 -c "create role replicator login replication password 'replicator'" -c "${slots.join(" ")}"`,
+      `${asPostgres} psql -qX -v ON_ERROR_STOP=1 -c "create role replicator login replication password 'replicator'"`,
     );
-    await Promise.all(
-      standbys.map(({ name }) => {
-        const from = `host=${primary.address} user=replicator application_name=${name}`;
-        return runOn(
-          name,
-          `${asPostgres} pg_basebackup -d '${from}' -D ${dataDirectory} -X stream -c fast -R -S slot_${name} &&
-          ${enable("postgresql.service")} && systemctl start postgresql`,
-        );
-      }),
-    );
+    // Each copy begins a new WAL file: slots that waited for many would be lost.
+    for (let at = 0; at < standbys.length; at += 2) await addStandbys(runOn, primary, standbys.slice(at, at + 2));
     const ask = `${asPostgres} psql -qAtX -c "select count(*) from pg_stat_replication where state = 'streaming'"`;
     await untilSays(runOn, primary.name, ask, String(standbys.length));
   },
 };
+
+async function addStandbys(runOn: RunOn, primary: PlacedHost, standbys: readonly PlacedHost[]): Promise<void> {
+  const slots = standbys.map(({ name }) => `select pg_create_physical_replication_slot('slot_${name}', true);`);
+  await runOn(primary.name, `${asPostgres} psql -qX -v ON_ERROR_STOP=1 -c "${slots.join(" ")}"`);
+  await Promise.all(
+    standbys.map(({ name }) => {
+      const from = `host=${primary.address} user=replicator application_name=${name}`;
+      return runOn(
+        name,
+        `${asPostgres} pg_basebackup -d '${from}' -D ${dataDirectory} -X stream -c fast -R -S slot_${name} &&
+          ${enable("postgresql.service")} && systemctl start postgresql`,
+      );
+    }),
+  );
+}

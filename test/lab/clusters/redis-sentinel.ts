@@ -33,12 +33,14 @@ END
 `;
 }
 
-/** Waits until a sentinel has found both replicas and both other sentinels; it asks the master only every ten seconds. */
-export const fullView = "status=ok,address=[^]*slaves=2,sentinels=3";
+/** Waits until a sentinel has found all replicas and all other sentinels; it asks the master only every ten seconds. */
+export const fullView = (hostCount: number): RegExp =>
+  new RegExp(`status=ok,address=[^]*slaves=${hostCount - 1},sentinels=${hostCount}`);
 
 /** Redis with Sentinel: master s1, replicas s2 and s3, a sentinel beside each. */
 export const redisSentinel: ClusterRecipe = {
   name: "redis-sentinel",
+  isScalable: true,
   hosts: [1, 2, 3].map((number) => ({
     name: `s${number}`,
     lastNumber: 20 + number,
@@ -54,7 +56,7 @@ ${enable("redis-server.service", "redis-sentinel.service")}
     const replicas = all.slice(1);
     await Promise.all([
       ...replicas.map((host) => untilSays(runOn, host.name, "redis-cli info replication", "master_link_status:up")),
-      ...all.map((host) => untilSays(runOn, host.name, "redis-cli -p 26379 info sentinel", new RegExp(fullView))),
+      ...all.map((host) => untilSays(runOn, host.name, "redis-cli -p 26379 info sentinel", fullView(all.length))),
     ]);
   },
 };

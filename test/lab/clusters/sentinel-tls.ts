@@ -43,7 +43,7 @@ ${enable("redis-server.service", "redis-sentinel.service")}
 `;
   },
   bringUp: async (runOn, all) => {
-    const view = new RegExp(fullView);
+    const view = fullView(all.length);
     await Promise.all(all.map((host) => untilSays(runOn, host.name, `${asConsole} -p 26379 info sentinel`, view)));
   },
 };

@@ -4,7 +4,7 @@ import { zookeeper } from "./zookeeper";
 
 /**
  * YARN 3.4: a ResourceManager on each of y1 and y2, one of them active; a NodeManager and a ZooKeeper server on each of y1 to y3. Its
- * applications need no file system but that of their hosts. `npm run lab up hdfs yarn` brings up HDFS beside it.
+ * applications need no file system but that of their hosts. `hadoop` has HDFS on the same hosts.
  */
 export const yarn: ClusterRecipe = {
   name: "yarn",

@@ -8,6 +8,7 @@ const classPath = ["zookeeper", "slf4j-log4j12", "log4j-1.2", "servlet-api"]
 /** ZooKeeper 3.8: members z1 to z3, clients on 2181, admin server on 8080; Debian ships no unit, so it has one here. */
 export const zookeeper: ClusterRecipe = {
   name: "zookeeper",
+  isScalable: true,
   hosts: [1, 2, 3].map((number) => ({
     name: `z${number}`,
     lastNumber: 50 + number,

@@ -16,7 +16,12 @@ if [ "$3" != - ]; then
   mount --move "$1$2" /etc
 fi
 # Each node has its own shared folder, as hosts do: what one of them keeps there is no word of another's.
-case $1 in /var/tmp/*) ;; *) mount -t tmpfs -o mode=1777 node-tmp /var/tmp ;; esac
+# A checkout that lies there has the servers' programs, and stays in sight.
+cd "${0%/test/lab/*}"
+case $1 in /var/tmp/*) ;; *)
+  mount -t tmpfs -o mode=1777 node-tmp /var/tmp
+  case $PWD in /var/tmp/*) mkdir -p "$PWD" && mount --no-canonicalize --rbind . "$PWD" ;; esac ;;
+esac
 echo ready
 # A background reader, so that this shell sits in `wait` and reaps the orphans that the kernel hands to process 1.
 # A shell without job control gives a background command /dev/null as stdin, hence the copy on 3.

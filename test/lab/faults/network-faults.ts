@@ -21,6 +21,9 @@ export interface NetworkFaults {
   partitionOneWay(from: readonly string[], to: readonly string[]): Promise<void>;
   /** Ends all partitions. */
   healPartitions(): Promise<void>;
+  /** Drops what a host sends to that port of any host, its own included: one service is lost to it, and nothing else. */
+  cutPort(host: string, port: number): Promise<void>;
+  healPorts(host: string): Promise<void>;
   /** Loses that share of the packets to and from a host, at random. */
   losePackets(host: string, percent: number): Promise<void>;
   loseNoPackets(host: string): Promise<void>;
@@ -49,6 +52,8 @@ export function networkFaults(lab: LabRecord): NetworkFaults {
     },
     partitionOneWay: async (from, to) => void (await drop(from, to)),
     healPartitions: async () => void (await nft(lab, emptyChain("cuts"))),
+    cutPort: (host, port) => filterOn(lab, host, `add rule inet lab ports tcp dport ${port} drop`),
+    healPorts: (host) => filterOn(lab, host, "flush chain inet lab ports"),
     losePackets: async (host, percent) => {
       // A delayed host is behind a second bridge, whose port `ta-` is; packets are lost at the switch, once.
       const ports = `{ "v-${host}", "tb-${host}" }`;
@@ -86,6 +91,13 @@ function addressOf(lab: LabRecord, name: string): string {
 
 function inNetworkOf(lab: LabRecord, host: string): [string, string] {
   return ["nsenter", `--net=${lab.directory}/room/net/${host}`];
+}
+
+/** What a host sends to itself never crosses the switch. */
+async function filterOn(lab: LabRecord, host: string, command: string): Promise<void> {
+  const [enter, network] = inNetworkOf(lab, host);
+  const ports = "add table inet lab; add chain inet lab ports { type filter hook output priority 0; }";
+  await runInside(lab.inside, enter, [network, "nft", `${ports}; ${command}`]);
 }
 
 /** Makes a chain that sees what crosses the switch; leaves one that is there as it is. */

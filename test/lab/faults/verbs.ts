@@ -52,6 +52,12 @@ export const verbs: readonly Verb[] = [
     faults.partitionOneWay(list(words[0]), list(words[1])),
   ),
   verb("heal", "", "end all partitions", (faults) => faults.healPartitions()),
+  verb(
+    "cut-port",
+    "HOST PORT",
+    "silence from that port of every host to this one; 0 mends",
+    (faults, [host = "", port]) => (port === "0" ? faults.healPorts(host) : faults.cutPort(host, number("PORT", port))),
+  ),
   verb("lose", "HOST PERCENT", "lose packets to and from it; 0 mends", (faults, [host = "", percent]) =>
     percent === "0" ? faults.loseNoPackets(host) : faults.losePackets(host, number("PERCENT", percent)),
   ),

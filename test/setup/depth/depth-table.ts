@@ -55,6 +55,13 @@ export const faults = [
   "restart-storm",
 ] as const;
 
+/** All their members are alike, so there is no leader to lose: they are asked the same of any node. */
+const leaderless = new Set(["cassandra"]);
+
+function faultsOf(engine: string): readonly string[] {
+  return leaderless.has(engine) ? faults.map((fault) => fault.replace("leader-", "node-")) : faults;
+}
+
 /** Null for a title that shows nothing of an engine; an error for one that tries to and does not keep to the form. */
 export function parseTitle(title: string, state: ShownTest["state"]): ShownTest | null {
   if (!/^(live|recorded):/.test(title)) return null;
@@ -68,7 +75,7 @@ export function parseTitle(title: string, state: ShownTest["state"]): ShownTest 
 export function depthOf(engines: readonly EngineRecordings[], tests: readonly ShownTest[]): readonly EngineDepth[] {
   return engines.map(({ engine, recoveries, recorded }) => {
     const own = tests.filter((test) => test.engine === engine);
-    const fixed = [...Object.keys(abilities), ...recoveries, ...faults];
+    const fixed = [...Object.keys(abilities), ...recoveries, ...faultsOf(engine)];
     const others = own.map(({ row }) => row).filter((row) => !fixed.includes(row) && row !== "F");
     const rows = [...fixed, ...[...new Set(others)].sort()].map((row): DepthRow => {
       const of = (kind: ShownTest["kind"]): readonly ShownTest[] =>

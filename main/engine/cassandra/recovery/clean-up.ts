@@ -31,17 +31,22 @@ export const cleanUp: RecoveryAction<CassandraSnapshot> = {
   targets: () => [{ target: everyone, objections: [] }],
 
   plan: (snapshot) => {
-    const steps = snapshot.nodes.map(cleanUpStep);
+    const newestTableAt = snapshot.tables.reduce((newest, { createdAt }) => Math.max(newest, createdAt ?? 0), 0);
+    const steps = snapshot.nodes.map((node) => cleanUpStep(node, newestTableAt));
     return {
       steps,
       warnings: [sentence("cassandra/warning.clean-up")],
       assumptions: layout("cassandra", snapshot.nodes),
-      goal: steps.flatMap(({ postconditions }) => postconditions),
+      // Each step was shown before the next was sent; what the first nodes logged may be gone from their logs when the last one is done.
+      goal: steps.at(-1)?.postconditions ?? [],
+      objections: snapshot.nodes.flatMap(({ readings: { cleanups } }) =>
+        cleanups.kind === "value" ? [] : [cleanups.reason],
+      ),
     };
   },
 };
 
-function cleanUpStep({ member, node, site, readings: { cleanups } }: Node): Step {
+function cleanUpStep({ member, node, site, readings: { cleanups } }: Node, newestTableAt: number): Step {
   const { nodetool, account } = site.settings;
   const before = cleanups.kind === "value" ? [...cleanups.value.values()] : [];
   const after = before.reduce((latest, at) => (at > latest ? at : latest), "");
@@ -53,7 +58,7 @@ function cleanUpStep({ member, node, site, readings: { cleanups } }: Node): Step
     deadlineMs: cleanUpMs,
     // Rows that are on their way to a new owner must not be taken from the old one.
     preconditions: [holds.allUp()],
-    postconditions: [holds.cleaned({ member, after })],
+    postconditions: [holds.cleaned({ member, after, newestTableAt })],
     undo: { kind: "none", reason: sentence("cassandra/no-undo.cleaned", { member }) },
   };
 }

@@ -1,16 +1,20 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import { conditionsOf, type OfMember } from "../../shared/conditions";
 import { processChecks } from "../../shared/member-process";
-import { countedReplicas, levelsOf, levelText, quorumsOf, spareAt, type Level } from "../availability";
-import { spareOf } from "../ring";
-import { isServing, nodeIn, placeIn, servedKeyspaces, type CassandraSnapshot, type Spread } from "../snapshot";
+import { countedReplicas } from "../availability";
+import { goodRepairs } from "../repaired";
+import { isServing, nodeIn, placeIn, type CassandraSnapshot } from "../snapshot";
+import { spanText } from "../subranges";
 import { ringChecks } from "./ring-checks";
+import { sparingAtChosen, sparingOf, sparingText, type Sparing } from "./sparing";
 
 /** A repair that is to be newer than those known before. */
 interface OfRepair extends OfMember {
   readonly keyspace: string;
   /** When the newest one before it began, on the node's clock; 0 where there was none. */
   readonly after: number;
+  /** As Cassandra writes them, with spaces between. */
+  readonly subranges: string;
 }
 
 /** What the recoveries of Cassandra ask of its nodes. */
@@ -38,13 +42,30 @@ export const {
       : sentence("cassandra/not-heard-yet", { member, by: deaf.map((one) => one.member).join(", ") });
   },
   /** No row is refused at the level of a majority while it is away, or loses its last live copy, unless it does whenever any node is. */
-  rowsWithout: (now, { member }: OfMember) => {
-    if (now.ring === null) return sentence("cassandra/no-ring");
-    const refused = [...majorities(now), ...lastCopies(now)].filter(
-      ([keyspace, level]) =>
-        maySpare(now, keyspace, level) && spareAt(now, keyspace, level, "node", member).tolerates < 0,
+  rowsWithout: (now, { member }: OfMember) =>
+    refusedWithout(
+      now,
+      member,
+      sparingOf(now).filter(({ maySpare, isMajority, level }) => maySpare && (isMajority || level.name === "ONE")),
+    ),
+  levelWithout: (now, { member, level }: OfMember & { readonly level: string }) =>
+    refusedWithout(now, member, sparingAtChosen(now, level)),
+  /** Whatever these nodes are doing, all others serve and hear each other, and are enough for every row at this level. */
+  rackSpared: (now, { members, level }: { readonly members: string; readonly level: string }): Sentence | null => {
+    const own = members.split(", ");
+    const isOwn = (node: OfMember | null | undefined): boolean => own.includes(node?.member ?? "");
+    const away = now.places.filter(({ node, state, missedBy }) =>
+      node === null ? state !== "up" : !isOwn(node) && (node.standing.kind !== "normal" || !missedBy.every(isOwn)),
     );
-    return refused.length === 0 ? null : sentence("cassandra/rows-at-risk", { member, keyspaces: textOf(refused) });
+    if (away.length > 0) return sentence("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
+    const levels = sparingAtChosen(now, level).map((one) => ({
+      ...one,
+      refusesWithout: () =>
+        countedReplicas(now, one.keyspace, one.level).some(
+          (nodes) => nodes.filter((at) => !isOwn(now.places[at]?.node)).length < one.level.needs,
+        ),
+    }));
+    return refusedWithout(now, members, levels);
   },
   allUp: (now) => {
     const away = now.places.filter(({ node, state, missedBy }) =>
@@ -55,50 +76,24 @@ export const {
       ? null
       : sentence("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
   },
-  repaired: (now, { member, keyspace, after }: OfRepair) =>
-    lastRepairFrom(now, member, keyspace) > after ? null : sentence("cassandra/not-repaired", { member, keyspace }),
+  repaired: (now, { member, keyspace, after, subranges }: OfRepair) => {
+    const node = nodeIn(now, member);
+    if (node === null) return sentence("cassandra/not-in-ring", { member });
+    if (node.readings.repairs.kind !== "value") return node.readings.repairs.reason;
+    const newer = goodRepairs(node, keyspace).filter(({ isFull, startedAt }) => isFull && startedAt > after);
+    const repaired = new Set(newer.flatMap(({ ranges }) => ranges.map(spanText)));
+    const wanted = subranges.split(" ");
+    const [done, all] = [wanted.filter((one) => repaired.has(one)).length, wanted.length];
+    return done === all ? null : sentence("cassandra/repairing", { member, keyspace, done, all });
+  },
 });
 
-type AtLevel = readonly [Spread, Level];
-
-function majorities(now: CassandraSnapshot): readonly AtLevel[] {
-  return servedKeyspaces(now)
-    .filter(({ replicas }) => replicas.length > 0)
-    .flatMap((keyspace) => quorumsOf(keyspace.replication).map((level) => [keyspace, level] as const));
-}
-
-/** At `ONE` a single live copy answers, so that its loss is the last one's. */
-function lastCopies(now: CassandraSnapshot): readonly AtLevel[] {
-  return servedKeyspaces(now)
-    .filter(({ replicas }) => replicas.length > 0)
-    .flatMap((keyspace) =>
-      levelsOf(keyspace.replication)
-        .filter(({ name }) => name === "ONE")
-        .map((level) => [keyspace, level] as const),
-    );
-}
-
-/** With all nodes up one may be away. */
-function maySpare(now: CassandraSnapshot, keyspace: Spread, level: Level): boolean {
-  return spareOf(countedReplicas(now, keyspace, level), level.needs, () => true, String).tolerates > 0;
-}
-
-function textOf(levels: readonly AtLevel[]): string {
-  return levels.map(([{ name }, level]) => `${name} ${levelText(level)}`).join(", ");
-}
-
-/** Keyspaces with so few copies that some rows are refused whenever any node is away. */
-export function thinKeyspaces(now: CassandraSnapshot): string {
-  return textOf(majorities(now).filter(([keyspace, level]) => !maySpare(now, keyspace, level)));
-}
-
-/** When the newest whole repair of a keyspace began that succeeded; 0 where there is none. */
-export function lastRepairFrom(now: CassandraSnapshot, member: string, keyspace: string): number {
-  const repairs = nodeIn(now, member)?.readings.repairs;
-  if (repairs?.kind !== "value") return 0;
-  return repairs.value
-    .filter((one) => one.isWhole && one.hasSucceeded && one.keyspace === keyspace)
-    .reduce((latest, { startedAt }) => Math.max(latest, startedAt), 0);
+function refusedWithout(now: CassandraSnapshot, member: string, levels: readonly Sparing[]): Sentence | null {
+  if (now.ring === null) return sentence("cassandra/no-ring");
+  // Cassandra has some of its own, so none means that they were not read.
+  if (now.keyspaces.length === 0) return sentence("cassandra/table.keyspaces.empty");
+  const refused = levels.filter((one) => one.refusesWithout(member));
+  return refused.length === 0 ? null : sentence("cassandra/rows-at-risk", { member, keyspaces: sparingText(refused) });
 }
 
 /** Why a node can be neither drained nor repaired by button. */

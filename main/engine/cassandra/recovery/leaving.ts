@@ -31,6 +31,7 @@ export function leavingPreview(
   return {
     warnings: [
       copiedText(moves, place.name),
+      ...roomUnread(moves.receivers.filter(({ name }) => roomOf(snapshot, name) === null).map(({ name }) => name)),
       ...(weaker.length === 0 ? [] : [sentence("cassandra/warning.fewer-may-fail", { levels: weaker.join(", ") })]),
     ],
     objections: moves.receivers.flatMap(({ name, bytes }) => noRoomFor(snapshot, name, bytes)),
@@ -44,10 +45,20 @@ function copiedText({ rangeCount: ranges, bytes, receivers: [most] }: Moves, mem
     : sentence("cassandra/warning.copies", { ranges, bytes, most: most.name, mostBytes: most.bytes });
 }
 
-function noRoomFor({ places }: CassandraSnapshot, member: string, neededBytes: number | null): readonly Sentence[] {
+/** Of the disk with a node's tables; null where it was not read. */
+function roomOf({ places }: CassandraSnapshot, member: string): number | null {
   const storage = places.find(({ name }) => name === member)?.node?.readings.storage;
-  const availableBytes = storage?.kind === "value" ? storage.value.directories[0]?.availableBytes : undefined;
-  return neededBytes === null || availableBytes === undefined || availableBytes >= neededBytes
+  return storage?.kind === "value" ? (storage.value.directories[0]?.availableBytes ?? null) : null;
+}
+
+/** A disk that nobody looked at is not one with enough room. */
+export function roomUnread(members: readonly string[]): readonly Sentence[] {
+  return members.length === 0 ? [] : [sentence("cassandra/warning.room-unread", { members: members.join(", ") })];
+}
+
+function noRoomFor(snapshot: CassandraSnapshot, member: string, neededBytes: number | null): readonly Sentence[] {
+  const availableBytes = roomOf(snapshot, member);
+  return neededBytes === null || availableBytes === null || availableBytes >= neededBytes
     ? []
     : [sentence("cassandra/no-room", { member, availableBytes, neededBytes })];
 }

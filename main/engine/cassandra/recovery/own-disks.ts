@@ -1,7 +1,8 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { Effect, Operation, Step } from "../../engine";
+import { rewriteFile } from "../../shared/rewrite-file";
 import type { Node } from "../snapshot";
-import type { Storage } from "../storage";
+import { barringLine, type Storage } from "../storage";
 import { holds } from "./judges";
 
 const editMs = 30_000;
@@ -13,14 +14,16 @@ const storageOf = ({ readings: { storage } }: Node): Storage | null =>
 export function storageObjections(node: Node, neededBytes: number | null): readonly Sentence[] {
   const { member, site, readings } = node;
   if (readings.storage.kind !== "value") return [readings.storage.reason];
-  const { directories, seeds } = readings.storage.value;
-  const availableBytes = directories[0]?.availableBytes ?? 0;
+  const { directories, seeds, isBarred } = readings.storage.value;
+  const availableBytes = directories[0]?.availableBytes ?? null;
   return [
-    ...directories.flatMap(({ path, holds: content, isMountPoint }): readonly Sentence[] => {
+    ...(isBarred ? [sentence("cassandra/is-barred", { member })] : []),
+    ...directories.flatMap(({ path, holds: content, isDiskOrLink }): readonly Sentence[] => {
+      if (!path.startsWith("/")) return [sentence("cassandra/directory-untold", { member, path })];
       if (content === "closed") return [sentence("cassandra/directory-closed", { member, path })];
-      return content === "files" && isMountPoint ? [sentence("cassandra/directory-is-disk", { member, path })] : [];
+      return content === "files" && isDiskOrLink ? [sentence("cassandra/directory-is-disk", { member, path })] : [];
     }),
-    ...(neededBytes !== null && availableBytes < neededBytes
+    ...(neededBytes !== null && availableBytes !== null && availableBytes < neededBytes
       ? [sentence("cassandra/no-room", { member, availableBytes, neededBytes })]
       : []),
     ...(seeds?.namesItself === true && seeds.lineWithout === null
@@ -29,15 +32,22 @@ export function storageObjections(node: Node, neededBytes: number | null): reado
   ];
 }
 
+export function hasRoomRead(node: Node): boolean {
+  return (storageOf(node)?.directories[0]?.availableBytes ?? null) !== null;
+}
+
 /** A name that nothing has yet: a replacement that did not join left files too, and is begun anew. */
 export function keptSuffix(node: Node): string {
   return `.kept-${(storageOf(node)?.lastKept ?? 0) + 1}`;
 }
 
-/** All of them, or none; an empty directory stands in nobody's way. */
-const renameScript = `from=$1 to=$2; shift 2
+/** All of them, or none: where one cannot be renamed, those before it get their names back. An empty directory stands in nobody's way. */
+const renameScript = `from=$1 to=$2 renamed=0; shift 2
 for one; do [ ! -e "$one$to" ] || rmdir "$one$to" || exit 1; done
-for one; do mv -T "$one$from" "$one$to" || exit 1; done`;
+for one; do mv -T "$one$from" "$one$to" || break; renamed=$((renamed + 1)); done
+[ "$renamed" = $# ] && exit
+for one; do [ "$renamed" = 0 ] && break; mv -T "$one$to" "$one$from"; renamed=$((renamed - 1)); done
+exit 1`;
 
 /** Nothing is deleted: each directory that has something in it gets another name beside the old one. */
 export function keepAside(node: Node, suffix: string): readonly Step[] {
@@ -70,10 +80,7 @@ export function keepAside(node: Node, suffix: string): readonly Step[] {
 }
 
 /** The one line that reads so is written anew, and nothing else of the file; where it does not stand there once, nothing is. */
-const lineScript = `file=$(readlink -f "$1") && new=$(mktemp "$file.XXXXXX") || exit 1
-cp -a "$file" "$new" && before=$2 after=$3 awk '$0 == ENVIRON["before"] { $0 = ENVIRON["after"]; found++ }
- { print } END { exit found != 1 }' "$file" >"$new" && mv -f "$new" "$file" && exit
-rm -f "$new"; exit 1`;
+const changeLine = "$0 == word[1] { $0 = word[2]; found++ } { print } END { exit found != 1 }";
 
 /**
  * A seed takes no rows when it joins, and Cassandra does not start a replacement that is one: so the node is no seed to itself until it has
@@ -89,7 +96,7 @@ export function besideSeeds(node: Node, join: readonly Step[]): readonly Step[] 
     node: node.node,
     effect: {
       kind: "run",
-      command: { argv: ["/bin/sh", "-c", lineScript, "sh", file, before, line], runAs: "root" },
+      command: { argv: rewriteFile(file, changeLine, [before, line]), runAs: "root" },
     },
     deadlineMs: editMs,
     preconditions: [holds.seedsAre({ member, line: before })],
@@ -102,4 +109,31 @@ export function besideSeeds(node: Node, join: readonly Step[]): readonly Step[] 
     ...join,
     { ...back, changes: true, undo: { kind: "needless", reason: sentence("cassandra/no-undo.seeds", { member }) } },
   ];
+}
+
+/** A removed node that is started with its old data, by a boot or a colleague, takes its tokens back and brings deleted rows with it. */
+export function barredStep(node: Node): Step | undefined {
+  if (storageOf(node) === null) return undefined;
+  const { member, site } = node;
+  const file = site.settings.configFile;
+  const write = (program: string): Effect => ({
+    kind: "run",
+    command: { argv: rewriteFile(file, program, [barringLine]), runAs: "root" },
+  });
+  const common = { node: node.node, deadlineMs: editMs, preconditions: [holds.stopped(member)] };
+  return {
+    ...common,
+    title: sentence("cassandra/step.bar", { member, file }),
+    // One that was barred by a removal that failed has the line already.
+    effect: write("$0 != word[1] { print } END { print word[1] }"),
+    changes: true,
+    postconditions: [holds.barred(member)],
+    undo: {
+      ...common,
+      kind: "by",
+      title: sentence("cassandra/step.unbar", { member, file }),
+      effect: write("$0 != word[1]"),
+      postconditions: [holds.notBarred(member)],
+    },
+  };
 }

@@ -6,6 +6,7 @@ import { copiesOf } from "../ring";
 import { isServing, noRing, servedKeyspaces, type CassandraSnapshot, type Node, type Place } from "../snapshot";
 import { checks, holds, nodetoolObjections } from "./judges";
 import { copyMs, identityOf, keyspacesTooWide, leavingPreview } from "./leaving";
+import { barredStep } from "./own-disks";
 import { placeNamed } from "./ring-checks";
 
 /** Gives the tokens of a dead node to the others, which copy from one another what it kept. */
@@ -28,7 +29,8 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
     const { node } = place;
     // A host that shows nothing of its own is a person's word.
     const isSeen = node?.standing.kind === "stopped";
-    const down = isSeen ? keepDown("cassandra", node) : null;
+    const lock = isSeen ? barredStep(node) : undefined;
+    const down = isSeen ? keepDown("cassandra", node, lock && { lock }) : null;
     const lost = onlyCopies(snapshot);
     const wide = keyspacesTooWide(snapshot, place);
     const isRisk = !isSeen || lost !== "";
@@ -45,7 +47,11 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
         ...(down?.warnings ?? []),
       ],
       assumptions: layout("cassandra", snapshot.nodes),
-      goal: [holds.left(identityOf(place)), ...(down?.goal ?? [])],
+      goal: [
+        holds.left(identityOf(place)),
+        ...(down?.goal ?? []),
+        ...(lock === undefined ? [] : [holds.barred(target)]),
+      ],
       objections: preview.objections,
       ...(isRisk || down?.risk === "R3" ? { risk: "R3" as const } : {}),
       ...(down !== null && { watchMs: down.watchMs }),

@@ -1,16 +1,20 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction, Step } from "../../engine";
 import { layout } from "../../shared/member-process";
+import { goodRepairs } from "../repaired";
 import { copiesOf } from "../ring";
-import { nodeIn, type CassandraSnapshot, type Node } from "../snapshot";
-import { checks, holds, lastRepairFrom, nodetoolObjections } from "./judges";
+import type { CassandraSnapshot, Node } from "../snapshot";
+import { spanText } from "../subranges";
+import { checks, holds, nodetoolObjections } from "./judges";
+import { leftOfRound, subrangesToRepair, type Subrange } from "./repair-round";
 
-/** A large node may need a day for its part. */
-const repairMs = 24 * 3_600_000;
-/** Parts of one repair begin no further apart than this. */
-const roundMs = 24 * 3_600_000;
+/** A large node may need a day for its part, and rests in between. */
+const repairMs = 2 * 24 * 3_600_000;
+/** A run can be stopped between two steps, and the journal keeps all of them at each: about so many, or one for each node. */
+const stepCount = 48;
+const fewestInStep = 4;
 
-/** Brings all copies of a keyspace together: each node repairs the ranges that it owns first, one node after the other. */
+/** Brings all copies of a keyspace together, one subrange at a time in the whole ring. */
 export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/repair-keyspace",
   risk: "R2",
@@ -32,62 +36,68 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
     ];
     return [
       ...reasons.filter((reason) => reason !== null),
+      ...snapshot.nodes.flatMap(({ readings: { repairs } }) =>
+        away !== null || repairs.kind === "value" ? [] : [repairs.reason],
+      ),
       ...nodetoolObjections(
         snapshot,
         snapshot.nodes.map(({ member }) => member),
       ),
     ];
   },
-  targets: ({ keyspaces }) =>
+  targets: ({ keyspaces, tables }) =>
     keyspaces
       .filter(({ isOwn, replication }) => !isOwn && copiesOf(replication) > 1)
+      .filter(({ name }) => tables.some(({ keyspace }) => keyspace === name))
       .map(({ name }) => ({ target: name, objections: [] })),
 
   plan: (snapshot, keyspace) => {
-    const done = repairedLately(snapshot, keyspace);
-    const steps = snapshot.nodes
-      .filter((node) => !done.includes(node))
-      .map(({ member }) => repairStep(snapshot, member, keyspace));
-    const members = done.map(({ member }) => member).join(", ");
+    const all = subrangesToRepair(snapshot, keyspace);
+    const left = leftOfRound(snapshot, keyspace, all);
+    const size = Math.max(fewestInStep, Math.ceil(left.length / stepCount));
+    const steps = snapshot.nodes.flatMap((node) => {
+      const own = left.filter(({ by }) => by === node);
+      return own.flatMap((_, at) => (at % size === 0 ? [repairStep(node, keyspace, own.slice(at, at + size))] : []));
+    });
+    const done = all.length - left.length;
     return {
       steps,
       warnings: [
-        ...(done.length === 0 ? [] : [sentence("cassandra/warning.repair-goes-on", { keyspace, members })]),
+        ...(done === 0 ? [] : [sentence("cassandra/warning.repair-goes-on", { keyspace, done, all: all.length })]),
         sentence("cassandra/warning.repair-load", { keyspace }),
       ],
       assumptions: layout("cassandra", snapshot.nodes),
-      goal: steps.flatMap(({ postconditions }) => postconditions),
+      // Each step was shown before the next was sent; the first nodes may have forgotten theirs when the last one is done.
+      goal: steps.at(-1)?.postconditions ?? [],
     };
   },
 };
 
-/**
- * A repair that was interrupted goes on where it stood: nodes that did their part within a day are left out, unless all of them did, for then
- * another round is wanted.
- */
-function repairedLately(snapshot: CassandraSnapshot, keyspace: string): readonly Node[] {
-  // No repair did the part of a table that was made after it, be it under the name of a dropped one.
-  const madeAt = snapshot.tables
-    .filter((table) => table.keyspace === keyspace)
-    .reduce((latest, { createdAt }) => Math.max(latest, createdAt ?? 0), 0);
-  const done = snapshot.nodes.filter(({ member, readings: { repairs } }) => {
-    const repairedAt = lastRepairFrom(snapshot, member, keyspace);
-    return repairedAt > madeAt && repairs.evidence.takenAt - repairedAt < roundMs;
-  });
-  return done.length === snapshot.nodes.length ? [] : done;
-}
+/** After each subrange it rests for a quarter of the time that it took: the busier the nodes, the longer compactions have to catch up. */
+const repairScript = `nodetool=$1 keyspace=$2; shift 2
+while [ $# -gt 0 ]; do
+ IFS=. read -r begun _ </proc/uptime
+ "$nodetool" repair --full -st "$1" -et "$2" "$keyspace" || exit
+ IFS=. read -r ended _ </proc/uptime
+ sleep $(((ended - begun) / 4)); shift 2
+done`;
 
-function repairStep(snapshot: CassandraSnapshot, member: string, keyspace: string): Step {
-  const node = nodeIn(snapshot, member);
-  const { nodetool = "nodetool", account = "cassandra" } = node?.site.settings ?? {};
+function repairStep(by: Node, keyspace: string, subranges: readonly Subrange[]): Step {
+  const { member, node, site } = by;
+  const { nodetool, account } = site.settings;
+  const tokens = subranges.flatMap(({ from, to }) => [String(from), String(to)]);
+  const after = goodRepairs(by, keyspace).reduce((latest, { startedAt }) => Math.max(latest, startedAt), 0);
   return {
-    title: sentence("cassandra/step.repair", { member, keyspace }),
-    node: node?.node ?? member,
-    effect: { kind: "run", command: { argv: [nodetool, "repair", "--full", "-pr", keyspace], runAs: account } },
+    title: sentence("cassandra/step.repair", { member, keyspace, count: subranges.length }),
+    node,
+    effect: {
+      kind: "run",
+      command: { argv: ["/bin/sh", "-c", repairScript, "sh", nodetool, keyspace, ...tokens], runAs: account },
+    },
     changes: true,
     deadlineMs: repairMs,
     preconditions: [holds.allUp()],
-    postconditions: [holds.repaired({ member, keyspace, after: lastRepairFrom(snapshot, member, keyspace) })],
+    postconditions: [holds.repaired({ member, keyspace, after, subranges: subranges.map(spanText).join(" ") })],
     undo: { kind: "needless", reason: sentence("cassandra/no-undo.repaired") },
   };
 }

@@ -7,8 +7,8 @@ import { isRemoved } from "../away";
 import { loadToldOf } from "../moves";
 import { noRing, placeIn, type CassandraSnapshot, type Node, type Place } from "../snapshot";
 import { checks, holds } from "./judges";
-import { copyMs } from "./leaving";
-import { besideSeeds, keepAside, keptSuffix, storageObjections } from "./own-disks";
+import { copyMs, identityOf, roomUnread } from "./leaving";
+import { besideSeeds, hasRoomRead, keepAside, keptSuffix, storageObjections } from "./own-disks";
 
 /** Starts a dead node empty: it takes the dead one's tokens and gets its rows from the other copies. What it had is kept aside. */
 export const replaceNode: RecoveryAction<CassandraSnapshot> = {
@@ -37,6 +37,7 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
         bytes === null
           ? sentence("cassandra/warning.copied-back-untold", { member: target })
           : sentence("cassandra/warning.copied-back", { member: target, bytes }),
+        ...roomUnread(hasRoomRead(node) ? [] : [target]),
         ...(aside.length === 0
           ? []
           : [sentence("cassandra/warning.kept-aside", { member: target, kept: `*${suffix}` })]),
@@ -51,9 +52,12 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
 
 function objectionsTo(snapshot: CassandraSnapshot, node: Node): readonly Sentence[] {
   const { member, site } = node;
-  if (isRemoved(snapshot, node)) return [sentence("cassandra/has-no-tokens", { member })];
+  const place = placeIn(snapshot, member);
+  if (place === null || isRemoved(snapshot, node)) return [sentence("cassandra/has-no-tokens", { member })];
   const isUnit = controlOf(site.settings.control)?.kind === "systemd";
   const reasons = [
+    // Its address may have gone to another host, where it serves.
+    checks.isDown(snapshot, identityOf(place)),
     checks.othersUp(snapshot, { member }),
     checks.copiedElsewhere(snapshot, { member }),
     isUnit ? null : sentence("cassandra/replace-by-hand", { member, option: replaceOption(node) }),
@@ -68,7 +72,8 @@ function replaceOption({ address }: Node): string {
 
 /**
  * For this one start the unit has the option in its environment, where every JVM looks for more of them. It takes clients only once it has all
- * its copies: until then the script waits, and tells where it ends instead.
+ * its copies: until then the script waits, and tells where it ends instead. A unit made from an init script stays `active` without a process, and
+ * one that systemd started again is another start, without the option.
  */
 const startScript = `unit=$1 drop=/run/systemd/system/$1.d
 mkdir -p "$drop" && printf '[Service]\\nEnvironment="JAVA_TOOL_OPTIONS=%s"\\n' "$2" >"$drop/95-evenkeel-replace.conf" || exit 1
@@ -77,7 +82,11 @@ systemctl start "$unit" && code=0 || code=$?
 rm -f "$drop/95-evenkeel-replace.conf"; rmdir "$drop" 2>/dev/null || :
 systemctl daemon-reload
 [ "$code" = 0 ] || exit "$code"
-while systemctl --quiet is-active "$unit"; do
+began=
+while :; do
+ if now=$(systemctl show -p SubState -p ActiveEnterTimestampMonotonic "$unit"); then
+  case $now in *=running*) [ "\${began:=$now}" = "$now" ] || break ;; *) break ;; esac
+ fi
  grep -qE ":$3 [0-9A-F]+:0000 0A" /proc/net/tcp /proc/net/tcp6 && exit 0
  sleep 2
 done
@@ -103,6 +112,7 @@ function startAnew(place: Place, node: Node): Step {
     preconditions: [
       holds.stopped(member),
       holds.emptied(member),
+      holds.isDown(identityOf(place)),
       holds.othersUp(member),
       holds.copiedElsewhere(member),
     ],

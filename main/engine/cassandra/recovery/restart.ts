@@ -1,9 +1,10 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
 import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
-import { firstToForget, isRemoved, missesWritesMs } from "../away";
+import { awayAtLeastMs, firstToForget, isRemoved, missesWritesMs } from "../away";
 import { nodeIn, type CassandraSnapshot, type Node } from "../snapshot";
-import { checks, holds, thinKeyspaces } from "./judges";
+import { checks, holds } from "./judges";
+import { thinKeyspaces } from "./sparing";
 import { restartSteps, servesWithinMs } from "./steps";
 
 /** Drains and restarts one node, or starts one that is stopped, or ends one that hangs and starts it. */
@@ -18,6 +19,7 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
     "cassandra/SchemasDiffer",
   ],
   verifyWithinMs: servesWithinMs,
+  byItself: { kind: "start", answers: ["cassandra/NodeStopped"] },
 
   objections: () => [],
   targets: (snapshot) =>
@@ -79,9 +81,11 @@ function objectionsTo(snapshot: CassandraSnapshot, node: Node): readonly Sentenc
 /** A node that was away while a deletion was made and forgotten still has the row, and gives it back to all. */
 function deletedRowsReturn(snapshot: CassandraSnapshot, node: Node): readonly Sentence[] {
   const { member } = node;
+  const { storage } = node.readings;
   if (isRemoved(snapshot, node)) return [sentence("cassandra/is-removed", { member })];
-  const [awayMs, first] = [missesWritesMs(snapshot, node), firstToForget(snapshot)];
-  if (awayMs === null || first === null || awayMs < first.graceMs) return [];
+  if (storage.kind === "value" && storage.value.isBarred) return [sentence("cassandra/is-barred", { member })];
+  const [awayMs, first] = [awayAtLeastMs(snapshot, node), firstToForget(snapshot)];
+  if (first === null || awayMs < first.graceMs) return [];
   const table = `${first.keyspace}.${first.table}`;
   return [sentence("cassandra/away-too-long", { member, awayMs, table, graceMs: first.graceMs })];
 }

@@ -1,8 +1,9 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { OfMember } from "../../shared/conditions";
+import { isAnswer } from "../../shared/member-process";
 import { levelsOf, spareAt } from "../availability";
 import { copiesOf } from "../ring";
-import { isServing, nodeIn, servedKeyspaces, type CassandraSnapshot, type Place } from "../snapshot";
+import { isServing, nodeIn, servedKeyspaces, type CassandraSnapshot, type Node, type Place } from "../snapshot";
 import { whileCopying } from "./copying";
 
 /** A place of the ring by its holder's identity: another node may get its address, or its name. */
@@ -16,9 +17,22 @@ export interface OfTokens extends OfMember {
   readonly tokenCount: number;
 }
 
+/** Tables that are to be cleaned up anew. */
+export interface OfCleanup extends OfMember {
+  /** What the node's log told of last before. */
+  readonly after: string;
+  /** A table that is made meanwhile has nothing to give away. */
+  readonly newestTableAt: number;
+}
+
 /** A node of the ring by the name people know it by; also one that is not among the hosts here. */
 export function placeNamed({ places }: CassandraSnapshot, name: string): Place | null {
   return places.find((one) => one.name === name) ?? null;
+}
+
+/** Where the host does not show its processes, an answer at the node's port still shows that it runs. */
+function mayBeGone({ standing }: Node): boolean {
+  return standing.kind === "stopped" || (standing.kind === "unseen" && !isAnswer(standing.reason));
 }
 
 /** What is asked of the ring where somebody joins or leaves it. */
@@ -36,11 +50,13 @@ export const ringChecks = {
       ? null
       : sentence("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
   },
-  /** Nobody hears it, and its own host, where it can be asked, shows no process. */
+  /** Nobody hears it, and its own host, where it can be asked, shows no process: one that is cut off, hangs or refuses this login still runs. */
   isDown: (now: CassandraSnapshot, { member, hostId }: OfPlace): Sentence | null => {
     const place = now.places.find(({ told }) => told.hostId === hostId);
-    const isGone = place !== undefined && place.state === "down" && place.heardBy.length === 0;
-    return isGone ? null : sentence("cassandra/not-proven-down", { member });
+    const isUnheard = place !== undefined && place.state === "down" && place.heardBy.length === 0;
+    return isUnheard && (place.node === null || mayBeGone(place.node))
+      ? null
+      : sentence("cassandra/not-proven-down", { member });
   },
   /** No node that serves lists it any more. */
   left: (now: CassandraSnapshot, { member, hostId }: OfPlace): Sentence | null => {
@@ -77,6 +93,8 @@ export const ringChecks = {
   emptied: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
     const storage = nodeIn(now, member)?.readings.storage;
     if (storage?.kind !== "value") return storage?.reason ?? sentence("cassandra/data-there", { member });
+    const closed = storage.value.directories.find(({ holds }) => holds === "closed");
+    if (closed !== undefined) return sentence("cassandra/directory-closed", { member, path: closed.path });
     return storage.value.directories.every(({ holds }) => holds === "nothing")
       ? null
       : sentence("cassandra/data-there", { member });
@@ -87,21 +105,30 @@ export const ringChecks = {
       ? null
       : sentence("cassandra/data-not-back", { member });
   },
+  /** Whoever starts it, it does not come up with its old data. */
+  barred: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
+    const storage = nodeIn(now, member)?.readings.storage;
+    return storage?.kind === "value" && storage.value.isBarred ? null : sentence("cassandra/may-start", { member });
+  },
+  notBarred: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
+    const storage = nodeIn(now, member)?.readings.storage;
+    return storage?.kind === "value" && !storage.value.isBarred ? null : sentence("cassandra/is-barred", { member });
+  },
   seedsAre: (now: CassandraSnapshot, { member, line }: OfMember & { readonly line: string }): Sentence | null => {
     const storage = nodeIn(now, member)?.readings.storage;
     return storage?.kind === "value" && storage.value.seeds?.line === line
       ? null
       : sentence("cassandra/seeds-differ", { member });
   },
-  /** Each table of people was cleaned up after the moment that its log told before. */
-  cleaned: (now: CassandraSnapshot, { member, after }: OfMember & { readonly after: string }): Sentence | null => {
+  cleaned: (now: CassandraSnapshot, { member, after, newestTableAt }: OfCleanup): Sentence | null => {
     const cleanups = nodeIn(now, member)?.readings.cleanups;
     if (cleanups?.kind !== "value")
       return cleanups?.reason ?? sentence("cassandra/not-cleaned", { member, tables: "" });
     const own = new Set(servedKeyspaces(now).map(({ name }) => name));
     const open = now.tables
-      .filter(({ keyspace, table }) => own.has(keyspace) && (cleanups.value.get(`${keyspace}.${table}`) ?? "") <= after)
-      .map(({ keyspace, table }) => `${keyspace}.${table}`);
+      .filter(({ keyspace, createdAt }) => own.has(keyspace) && (createdAt ?? 0) <= newestTableAt)
+      .map(({ keyspace, table }) => `${keyspace}.${table}`)
+      .filter((table) => (cleanups.value.get(table) ?? "") <= after);
     return open.length === 0 ? null : sentence("cassandra/not-cleaned", { member, tables: open.join(", ") });
   },
 };

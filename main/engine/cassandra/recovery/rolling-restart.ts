@@ -1,14 +1,16 @@
 import { sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
 import { controlObjections, layout } from "../../shared/member-process";
-import type { CassandraSnapshot } from "../snapshot";
-import { checks, holds, thinKeyspaces } from "./judges";
+import { byRack, namesIn, turnOf } from "../../shared/one-after-the-other";
+import type { CassandraSnapshot, Node } from "../snapshot";
+import { checks, holds } from "./judges";
+import { sparingOf, thinKeyspaces } from "./sparing";
 import { restartSteps, servesWithinMs } from "./steps";
 
-/** The only target there is: the whole ring. */
-const everyone = "all";
-
-/** Drains and restarts every node, one after the other; the next is stopped only while all serve and no row would be refused. */
+/**
+ * Drains and restarts every node, one after the other. Its target is the consistency level that clients use: the next node is stopped only while all
+ * serve and every range would go on answering at that level.
+ */
 export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/rolling-restart",
   risk: "R2",
@@ -18,18 +20,30 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   objections: (snapshot) => {
     const away = checks.allUp(snapshot);
     if (away !== null) return [away];
-    return snapshot.nodes.flatMap((node) => {
-      const risk = checks.rowsWithout(snapshot, { member: node.member });
-      return [...controlObjections("cassandra", node), ...(risk === null ? [] : [risk])];
-    });
+    return snapshot.nodes.flatMap((node) => controlObjections("cassandra", node));
   },
-  targets: () => [{ target: everyone, objections: [] }],
+  targets: (snapshot) => {
+    const isSpread = sparingOf(snapshot).some(({ level }) => level.name === "LOCAL_QUORUM");
+    return [...(isSpread ? ["LOCAL_QUORUM"] : []), "QUORUM", "ONE"].map((level) => ({
+      target: level,
+      objections: snapshot.nodes
+        .flatMap(({ member }) => checks.levelWithout(snapshot, { member, level }) ?? [])
+        .slice(0, 1),
+    }));
+  },
 
-  plan: (snapshot) => {
+  plan: (snapshot, level) => {
     const thin = thinKeyspaces(snapshot);
     return {
       steps: snapshot.nodes.flatMap((node) =>
-        restartSteps(node, [holds.allUp(), holds.rowsWithout(node.member)], [holds.serves(node.member)]),
+        turnOf(
+          node.member,
+          restartSteps(
+            node,
+            [holds.allUp(), holds.levelWithout({ member: node.member, level })],
+            [holds.serves(node.member)],
+          ),
+        ),
       ),
       warnings: thin === "" ? [] : [sentence("cassandra/warning.few-copies-each", { keyspaces: thin })],
       assumptions: layout("cassandra", snapshot.nodes),
@@ -37,3 +51,38 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
     };
   },
 };
+
+/** The same, but the nodes of one rack start side by side. */
+export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
+  ...rollingRestart,
+  action: "cassandra/rolling-restart-by-rack",
+  objections: (snapshot) =>
+    racksIn(snapshot).some(({ length }) => length > 1)
+      ? rollingRestart.objections(snapshot)
+      : [sentence("cassandra/no-shared-rack")],
+  plan: (snapshot, level) => {
+    const [racks, plan] = [racksIn(snapshot), rollingRestart.plan(snapshot, level)];
+    const steps = racks.flatMap((rack) =>
+      rack.flatMap((node, at) => {
+        const earlier = rack.slice(0, at).map(({ member }) => holds.runs(member));
+        // The very first is waited for too: what keeps it from serving shall reach no other.
+        const back =
+          node === rack.at(-1) || node === racks[0]?.[0]
+            ? [...rack.map(({ member }) => holds.serves(member)), holds.allUp()]
+            : [holds.runs(node.member)];
+        return turnOf(
+          node.member,
+          restartSteps(node, [holds.rackSpared({ ...namesIn(rack), level }), ...earlier], back),
+        );
+      }),
+    );
+    // Here and not in every cycle: it takes a walk around the ring for each rack.
+    const objections = racks.flatMap((rack) => checks.rackSpared(snapshot, { ...namesIn(rack), level }) ?? []);
+    return { ...plan, steps, objections, warnings: [sentence("cassandra/warning.whole-rack"), ...plan.warnings] };
+  },
+};
+
+function racksIn({ nodes, places }: CassandraSnapshot): readonly (readonly Node[])[] {
+  const racks = new Map(places.map(({ node, told }) => [node?.member, JSON.stringify([told.dataCentre, told.rack])]));
+  return byRack(nodes, ({ member }) => racks.get(member) ?? null);
+}

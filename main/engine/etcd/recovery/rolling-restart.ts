@@ -1,6 +1,7 @@
 import { sentence } from "../../../../contract/sentence";
 import type { RecoveryAction, Step } from "../../engine";
 import { nothingToDo } from "../../shared/member-process";
+import { turnOf } from "../../shared/one-after-the-other";
 import { leaderOf, type EtcdMember, type EtcdSnapshot } from "../snapshot";
 import { checks, controlObjections, holds, layoutOf, transferTarget } from "./judges";
 import { memberSteps, moveLeader } from "./steps";
@@ -43,9 +44,10 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
     ];
     return {
       steps: [
-        ...snapshot.members.filter(({ member }) => member !== leader.member).flatMap(restart),
-        moveLeader(leader, heir, [holds.allInSync()]),
-        ...restart(leader),
+        ...snapshot.members
+          .filter(({ member }) => member !== leader.member)
+          .flatMap((one) => turnOf(one.member, restart(one))),
+        ...turnOf(leader.member, [moveLeader(leader, heir, [holds.allInSync()]), ...restart(leader)]),
       ],
       warnings: [sentence("etcd/warning.each-moves")],
       assumptions: layoutOf(snapshot),

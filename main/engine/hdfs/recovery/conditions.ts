@@ -4,6 +4,7 @@ import { addressIn } from "../../shared/hadoop/configuration";
 import { excludeFileChecks, readList, type ListRead, type OfListed } from "../../shared/hadoop/exclude-file";
 import { isUnknown, processChecks } from "../../shared/member-process";
 import type { ListedDataNode } from "../name-node";
+import { strangeNameNodes } from "../not-found";
 import {
   activeAmong,
   activeOf,
@@ -11,12 +12,18 @@ import {
   daemonIn,
   dataNodesAway,
   fileSystemOf,
+  isEmptied,
+  journalQuorum,
+  journalsInSync,
+  journalsWritten,
   nameNodeIn,
   silentWatchMs,
   unheard,
   whyNotReady,
   type HdfsSnapshot,
 } from "../snapshot";
+import { hasNoZooKeeper } from "../takeover";
+import { balancerChecks } from "./balancer-checks";
 
 function stateTold(now: HdfsSnapshot, member: string, name: string): string | undefined {
   const answer = nameNodeIn(now, member)?.answer;
@@ -34,6 +41,12 @@ export function listOf(now: HdfsSnapshot, { member, name }: OfListed): ListRead 
   return readList(nameNodeIn(now, member)?.excluded ?? null, waysToName(dataNode));
 }
 
+/** NameNodes that could not be read: one of them may be active. */
+function unseenAmong({ nameNodes }: HdfsSnapshot): Sentence | null {
+  const unseen = nameNodes.filter(({ standing }) => isUnknown(standing)).map(({ member }) => member);
+  return unseen.length === 0 ? null : sentence("hdfs/not-all-seen", { members: unseen.join(", ") });
+}
+
 /** What the recoveries of HDFS ask of its daemons. */
 export const {
   holds,
@@ -41,15 +54,19 @@ export const {
   judges: hdfsJudges,
 } = conditionsOf<HdfsSnapshot>("hdfs")({
   ...processChecks("hdfs", daemonIn),
+  ...balancerChecks,
   /** It alone is active, and every other NameNode was read: one that is not seen may be active too. */
   active: (now, { member }: OfMember): Sentence | null => {
-    const unseen = now.nameNodes.filter(({ standing }) => isUnknown(standing)).map((one) => one.member);
-    if (unseen.length > 0) return sentence("hdfs/not-all-seen", { members: unseen.join(", ") });
+    const unseen = unseenAmong(now);
+    if (unseen !== null) return unseen;
     const active = activeAmong(now).map((one) => one.member);
     return activeOf(now)?.member === member
       ? null
       : sentence("hdfs/not-the-one-active", { member, active: active.join(", ") });
   },
+  /** Every NameNode was read, and none is active. */
+  noneActive: (now): Sentence | null =>
+    unseenAmong(now) ?? (activeAmong(now).length === 0 ? null : sentence("hdfs/one-is-active")),
   standby: (now, { member }: OfMember) =>
     daemonIn(now, member)?.standing.kind === "standby" ? null : sentence("hdfs/not-standby", { member }),
   /** It says itself that it could become active, and enough JournalNodes hold what was written last. */
@@ -70,8 +87,15 @@ export const {
   /** A failover controller looks after it. */
   controlled: (now, { member }: OfMember): Sentence | null => {
     const nameNode = nameNodeIn(now, member);
-    const isThere = nameNode !== null && controllerOf(now, nameNode)?.standing.kind === "running";
-    return isThere ? null : sentence("hdfs/not-controlled", { member });
+    const controller = nameNode === null ? null : controllerOf(now, nameNode);
+    if (controller?.standing.kind !== "running") return sentence("hdfs/not-controlled", { member });
+    return hasNoZooKeeper(now, controller) ? sentence("hdfs/no-session", { member: controller.member }) : null;
+  },
+  /** The host of every NameNode shows that its failover controller is gone, so that none can make a second one active. */
+  uncontrolled: (now): Sentence | null => {
+    const left = now.nameNodes.filter((one) => controllerOf(now, one)?.standing.kind !== "stopped");
+    const members = [...left.map(({ member }) => member), ...strangeNameNodes(now, false)].join(", ");
+    return members === "" ? null : sentence("hdfs/may-be-controlled", { members });
   },
   runs: (now, { member }: OfMember): Sentence | null => {
     const daemon = daemonIn(now, member);
@@ -85,7 +109,8 @@ export const {
   blocksWhole: (now): Sentence | null => {
     const view = fileSystemOf(now);
     if (view === null) return sentence("hdfs/no-one-active");
-    const { missing, lowRedundancy } = view.blocks;
+    const { lowRedundancy, unreported } = view.blocks;
+    const missing = view.blocks.missing + unreported;
     // For ten minutes and more the NameNode counts the replicas of one that is gone as if they were there.
     const away = dataNodesAway(now);
     return missing + lowRedundancy + away.length === 0
@@ -94,8 +119,8 @@ export const {
   },
   /** The active NameNode hears from the DataNode now; it lists one that has gone for ten minutes and more. */
   heard: (now, { member }: OfMember): Sentence | null => {
-    const dataNode = now.dataNodes.find((one) => one.member === member);
-    const name = dataNode?.answer.kind === "value" ? dataNode.answer.value.name : null;
+    const dataNode = daemonIn(now, member);
+    const name = dataNode?.kind === "datanode" && dataNode.answer.kind === "value" ? dataNode.answer.value.name : null;
     const isListed = fileSystemOf(now)?.dataNodes.some(
       (one) => one.name === name && !one.isDead && one.silentMs < silentWatchMs,
     );
@@ -109,6 +134,56 @@ export const {
       : sentence("hdfs/not-emptying", { member, name }),
   inService: (now, { member, name }: OfListed): Sentence | null =>
     stateTold(now, member, name) === "In Service" ? null : sentence("hdfs/not-in-service", { member, name }),
+  /** Enough others hold what was written last, so that this JournalNode can be missed. */
+  journalsWithout: (now, { member }: OfMember): Sentence | null => {
+    const has = journalsInSync(now).filter((one) => one.member !== member).length;
+    const needs = journalQuorum(now) ?? 0;
+    return has < needs ? sentence("hdfs/journals-short", { has, needs }) : null;
+  },
+  /** With fewer the active NameNode would end itself at its next write. */
+  journalMajority: (now): Sentence | null => {
+    const has = Math.min(journalsInSync(now).length, journalsWritten(now) ?? Infinity);
+    const needs = journalQuorum(now) ?? 0;
+    return has < needs ? sentence("hdfs/journals-short", { has, needs }) : null;
+  },
+  /** By its count of such calls: the number of the segment changes by itself, also between a plan and its approval. */
+  rolled: (now, { member, after }: OfMember & { readonly after: number }): Sentence | null => {
+    const answer = nameNodeIn(now, member)?.answer;
+    if (answer?.kind !== "value") return sentence("hdfs/not-read", { member });
+    return answer.value.rollsAsked > after ? null : sentence("hdfs/not-rolled", { member });
+  },
+  /** It has been given transactions since it was started. */
+  takesWrites: (now, { member }: OfMember): Sentence | null => {
+    const answer = now.journalNodes.find((one) => one.member === member)?.answer;
+    const taken = answer?.kind === "value" ? answer.value.taken : 0;
+    return taken > 0 ? null : sentence("hdfs/takes-nothing", { member });
+  },
+  emptied: (now, { member }: OfMember): Sentence | null =>
+    now.journalNodes.some((one) => one.member === member && isEmptied(one))
+      ? null
+      : sentence("hdfs/has-journal", { member }),
+  formatted: (now, { member }: OfMember): Sentence | null => {
+    const answer = now.journalNodes.find((one) => one.member === member)?.answer;
+    return answer?.kind === "value" ? null : (answer?.reason ?? sentence("hdfs/does-not-run", { member }));
+  },
+  /** Every NameNode that it reaches has taken the list of its blocks since it was started. */
+  reported: (now, { member }: OfMember): Sentence | null => {
+    const dataNode = daemonIn(now, member);
+    const answer = dataNode?.kind === "datanode" ? dataNode.answer : null;
+    if (answer?.kind !== "value") return sentence("hdfs/not-reported", { member });
+    const { blockReports, nameNodes } = answer.value;
+    // One that is down tells no state, and takes the list when it is back.
+    const reached = nameNodes.filter(({ state }) => state === "active" || state === "standby").length;
+    return reached > 0 && blockReports >= reached ? null : sentence("hdfs/not-reported", { member });
+  },
+  /** Any one daemon could be missed: all run, a standby could take over, and every block has its replicas. */
+  allWell: (now): Sentence | null => whyNotWell(now),
+  /** It has written an image of the file system since that moment. */
+  checkpointed: (now, { member, after }: OfMember & { readonly after: number }): Sentence | null => {
+    const answer = nameNodeIn(now, member)?.answer;
+    if (answer?.kind !== "value") return sentence("hdfs/not-read", { member });
+    return answer.value.checkpointAt > after ? null : sentence("hdfs/not-checkpointed", { member });
+  },
   safeModeOn: (now, { member }: OfMember): Sentence | null => {
     const answer = nameNodeIn(now, member)?.answer;
     if (answer?.kind !== "value") return sentence("hdfs/not-read", { member });
@@ -120,3 +195,20 @@ export const {
     return answer.value.safeMode === "" ? null : sentence("hdfs/in-safe-mode", { member });
   },
 });
+
+function whyNotWell(now: HdfsSnapshot): Sentence | null {
+  const active = activeOf(now);
+  if (active === null) return sentence("hdfs/no-one-active");
+  const reasons = [
+    ...now.daemons.map((one) => checks.runs(now, one)),
+    ...now.nameNodes.flatMap((one) => [
+      checks.safeModeOff(now, one),
+      one === active ? null : checks.ready(now, one),
+      controllerOf(now, one) === null ? null : checks.controlled(now, one),
+    ]),
+    ...now.journalNodes.map((one) => checks.journalsWithout(now, one)),
+    ...now.dataNodes.map((one) => checks.reported(now, one)),
+    checks.blocksWhole(now),
+  ];
+  return reasons.find((one) => one !== null) ?? null;
+}

@@ -3,16 +3,10 @@ import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { editStep, type ListToEdit } from "../../shared/hadoop/exclude-file";
 import { layout, nothingToDo } from "../../shared/member-process";
 import type { ListedDataNode } from "../name-node";
-import { rpcLogin, serviceNames } from "../settings";
-import {
-  activeOf,
-  dataNodeMember,
-  fileSystemOf,
-  replicationOf,
-  strangeNameNodes,
-  type HdfsSnapshot,
-  type NameNode,
-} from "../snapshot";
+import { strangeNameNodes } from "../not-found";
+import { serviceNames } from "../settings";
+import { activeOf, dataNodeMember, fileSystemOf, replicationOf, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { dfsAdmin } from "./admin";
 import { checks, holds, listOf, waysToName } from "./conditions";
 
 const deadlineMs = 30_000;
@@ -45,10 +39,21 @@ export const emptyDataNode: RecoveryAction<HdfsSnapshot> = {
   answers: [],
   verifyWithinMs: 60_000,
   objections: objectionsTo,
-  targets: (snapshot) =>
-    listed(snapshot)
+  targets: (snapshot) => {
+    const serving = listed(snapshot)
       .filter(({ isDead, state }) => !isDead && state === "In Service")
-      .map((one) => ({ target: targetOf(snapshot, one), objections: whyNotEmptied(snapshot, one) })),
+      .toSorted((one, other) => one.name.localeCompare(other.name));
+    const roomBytes = serving.reduce((sum, { space }) => sum + (space?.remainingBytes ?? 0), 0);
+    const others = { left: serving.length - 1, replication: replicationOf(snapshot) };
+    return serving.map((one) => ({
+      target: targetOf(snapshot, one),
+      objections: whyNoPlace({
+        ...others,
+        roomBytes: roomBytes - (one.space?.remainingBytes ?? 0),
+        neededBytes: one.space?.usedBytes ?? 0,
+      }),
+    }));
+  },
   plan: (snapshot, target) => planned(snapshot, target, out),
 };
 
@@ -69,11 +74,10 @@ export const returnDataNode: RecoveryAction<HdfsSnapshot> = {
 const listed = (snapshot: HdfsSnapshot): readonly ListedDataNode[] => fileSystemOf(snapshot)?.dataNodes ?? [];
 const targetOf = (snapshot: HdfsSnapshot, one: ListedDataNode): string => dataNodeMember(snapshot, one) ?? one.name;
 
-function objectionsTo(snapshot: HdfsSnapshot): readonly Sentence[] {
+export function objectionsTo(snapshot: HdfsSnapshot): readonly Sentence[] {
   const { nameNodes } = snapshot;
   const active = activeOf(snapshot);
   if (active === null) return [sentence("hdfs/no-one-active")];
-  if (active.site.settings.kerberos) return [sentence("hdfs/needs-ticket")];
   // One that was not told would have it back in service after the next failover.
   const unwatched = strangeNameNodes(snapshot, false);
   return [
@@ -86,13 +90,14 @@ function objectionsTo(snapshot: HdfsSnapshot): readonly Sentence[] {
 }
 
 /** Without room for its blocks and a host for each replica it would never be empty. */
-function whyNotEmptied(snapshot: HdfsSnapshot, target: ListedDataNode): readonly Sentence[] {
-  const others = listed(snapshot).filter((one) => one !== target && !one.isDead && one.state === "In Service");
-  const replication = replicationOf(snapshot);
-  const roomBytes = others.reduce((sum, { space }) => sum + (space?.remainingBytes ?? 0), 0);
-  const neededBytes = target.space?.usedBytes ?? 0;
+export function whyNoPlace({
+  left,
+  replication,
+  roomBytes,
+  neededBytes,
+}: Readonly<Record<"left" | "replication" | "roomBytes" | "neededBytes", number>>): readonly Sentence[] {
   return [
-    ...(others.length < replication ? [sentence("hdfs/too-few-left", { left: others.length, replication })] : []),
+    ...(left < replication ? [sentence("hdfs/too-few-left", { left, replication })] : []),
     ...(roomBytes < neededBytes ? [sentence("hdfs/no-room-left", { roomBytes, neededBytes })] : []),
   ];
 }
@@ -117,7 +122,8 @@ function planned(snapshot: HdfsSnapshot, target: string, way: Way): PlannedSteps
     steps,
     warnings: [sentence("hdfs/warning.exclude-file", { files })],
     assumptions: layout("hdfs", nameNodes),
-    goal: steps.flatMap(({ postconditions }) => postconditions),
+    // The first is the headline of the result.
+    goal: steps.toReversed().flatMap(({ postconditions }) => postconditions),
   };
 }
 
@@ -129,12 +135,7 @@ function refreshStep(
   return {
     title: sentence("hdfs/step.refreshNodes", { member }),
     node,
-    effect: {
-      kind: "hadoop",
-      login: rpcLogin(site),
-      protocol: "org.apache.hadoop.hdfs.protocol.ClientProtocol",
-      method: "refreshNodes",
-    },
+    effect: dfsAdmin(site, { method: "refreshNodes" }, "-refreshNodes"),
     changes: true,
     deadlineMs,
     preconditions: [holds.runs(member), way.written({ member, name }), othersKept],

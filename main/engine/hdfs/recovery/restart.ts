@@ -12,9 +12,10 @@ import {
   type HdfsSnapshot,
 } from "../snapshot";
 import { checks, holds } from "./conditions";
+import { beginSegment, whyNoSegment } from "./journals";
 
 /** A NameNode reads its whole image before it answers, which takes minutes on a large file system. */
-const daemonSteps = processSteps("hdfs", holds, { stopMs: 100_000, startMs: 600_000 });
+export const daemonSteps = processSteps("hdfs", holds, { stopMs: 100_000, startMs: 600_000 });
 
 /** Stops one daemon and starts it again, or starts one that is stopped, or ends one that hangs and starts it. */
 export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
@@ -30,22 +31,46 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
     "hdfs/NoActiveNameNode",
   ],
   verifyWithinMs: 600_000,
+  byItself: {
+    kind: "start",
+    answers: [
+      "hdfs/NameNodeStopped",
+      "hdfs/FailoverControllerStopped",
+      "hdfs/JournalNodeStopped",
+      "hdfs/DataNodeStopped",
+    ],
+  },
 
   objections: () => [],
   targets: (snapshot) =>
-    snapshot.daemons.map((daemon) => ({ target: daemon.member, objections: objectionsTo(snapshot, daemon) })),
+    snapshot.daemons
+      .toSorted((one, other) => turnOf(one) - turnOf(other))
+      .map((daemon) => ({
+        target: daemon.member,
+        objections: [...objectionsTo(snapshot, daemon), ...whyNotFirst(snapshot, daemon)],
+      })),
 
   plan: (snapshot, target) => {
     const daemon = daemonIn(snapshot, target);
     if (daemon === null) return nothingToDo;
     const isThere = daemon.standing.kind !== "stopped" && hungPid(daemon) === null;
-    const goal = [
-      holds.runs(target),
-      ...(daemon.kind === "datanode" && activeOf(snapshot) !== null ? [holds.heard(target)] : []),
-    ];
+    const active = activeOf(snapshot);
+    const back = [holds.runs(target), ...(daemon.kind === "datanode" && active !== null ? [holds.heard(target)] : [])];
+    // Otherwise it is given nothing for up to two minutes. The start of a dead one must not hang on a Kerberos ticket.
+    const segment =
+      daemon.kind === "journalnode" &&
+      active !== null &&
+      whyNoSegment(snapshot, target) === null &&
+      (isThere || !active.site.settings.kerberos)
+        ? [beginSegment(active, target)]
+        : [];
+    const goal = [...back, ...segment.flatMap(({ postconditions }) => postconditions)];
+    const unread = unreadBeside(snapshot, daemon);
     return {
-      steps: daemonSteps.restart(daemon, isThere ? safeTo(snapshot, daemon) : [], goal),
-      warnings: isThere && daemon.kind === "namenode" ? [sentence("hdfs/warning.no-standby", { member: target })] : [],
+      steps: [...daemonSteps.restart(daemon, isThere ? safeTo(snapshot, daemon) : [], back), ...segment],
+      warnings:
+        isThere && daemon.kind === "namenode" ? [sentence("hdfs/warning.no-standby", { member: target })] : unread,
+      ...(unread.length > 0 && { risk: "R3" }),
       assumptions: layout("hdfs", snapshot.nameNodes),
       goal,
     };
@@ -61,7 +86,7 @@ function safeTo(snapshot: HdfsSnapshot, { kind, member }: AnyDaemon): readonly C
     case "zkfc":
       return active === null ? [] : [holds.active(active.member)];
     case "journalnode":
-      return [];
+      return active === null ? [] : [holds.active(active.member), holds.journalsWithout(member)];
     case "datanode":
       return [holds.blocksWhole()];
   }
@@ -94,9 +119,33 @@ function whyNotStopped(snapshot: HdfsSnapshot, daemon: AnyDaemon): Sentence | nu
         ? sentence("hdfs/controls-active", { member, active: active.member })
         : null;
     case "journalnode":
-      // Nothing tells in time whether the others are written to again after a restart of theirs.
-      return sentence("hdfs/journal-runs", { member });
+      // The next one may be restarted right after it, and it must be written to again by then.
+      return whyNoSegment(snapshot, member);
     case "datanode":
       return checks.blocksWhole(snapshot);
   }
+}
+
+const startOrder = ["journalnode", "namenode", "zkfc", "datanode"];
+
+/** A finding of the whole cluster offers the first target: one that is down, and that the others need. */
+function turnOf({ kind, standing }: AnyDaemon): number {
+  return standing.kind === "stopped" || standing.kind === "hung" ? startOrder.indexOf(kind) : startOrder.length;
+}
+
+/** The first failover controller that runs makes its own NameNode active, and knows nothing of one that was made so by force. */
+function whyNotFirst(snapshot: HdfsSnapshot, daemon: AnyDaemon): readonly Sentence[] {
+  const active = daemon.kind === "zkfc" ? activeOf(snapshot) : null;
+  const first = active === null ? null : controllerOf(snapshot, active);
+  if (active === null || first === null || first === daemon || daemon.standing.kind === "running") return [];
+  if (first.standing.kind === "stopped") return [sentence("hdfs/controller-first", { member: first.member })];
+  return [checks.controlled(snapshot, active)].filter((one) => one !== null);
+}
+
+/** Where another NameNode cannot be read the same may be so, and a person decides. */
+function unreadBeside(snapshot: HdfsSnapshot, daemon: AnyDaemon): readonly Sentence[] {
+  if (daemon.kind !== "zkfc" || activeOf(snapshot) !== null) return [];
+  return snapshot.nameNodes
+    .filter((one) => controllerOf(snapshot, one) !== daemon && (isUnknown(one.standing) || hungPid(one) !== null))
+    .map(({ member }) => sentence("hdfs/warning.may-be-forced", { member }));
 }

@@ -2,8 +2,8 @@ import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { Effect, RecoveryAction, Step } from "../../engine";
 import { layout } from "../../shared/member-process";
 import { whyUnfit } from "../probes";
-import { rpcLogin } from "../settings";
 import { activeOf, fileSystemOf, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { dfsAdmin } from "./admin";
 import { checks, holds } from "./conditions";
 
 const deadlineMs = 30_000;
@@ -20,11 +20,7 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/SafeModeOn", "hdfs/StandbyNotReady"],
   verifyWithinMs: 30_000,
 
-  objections: (snapshot) => {
-    const active = activeOf(snapshot);
-    if (active === null) return [sentence("hdfs/no-one-active")];
-    return active.site.settings.kerberos ? [sentence("hdfs/needs-ticket")] : [];
-  },
+  objections: (snapshot) => (activeOf(snapshot) === null ? [sentence("hdfs/no-one-active")] : []),
   targets: (snapshot) => {
     const active = activeOf(snapshot);
     const [standby] = snapshot.nameNodes.filter((one) => one !== active && endsByHand(one));
@@ -89,7 +85,7 @@ function objectionsTo(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Sent
   const { member, answer } = nameNode;
   const isOff = checks.safeModeOn(snapshot, { member });
   if (isOff !== null || answer.kind !== "value") return [isOff ?? sentence("hdfs/not-read", { member })];
-  const missing = fileSystemOf(snapshot)?.blocks.missing ?? 0;
+  const missing = (fileSystemOf(snapshot)?.blocks.missing ?? 0) + answer.value.blocks.unreported;
   const unfit = whyUnfit(nameNode.health);
   return [
     // It would be back in it at once.
@@ -99,12 +95,6 @@ function objectionsTo(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Sent
   ];
 }
 
-function setSafeMode({ site }: NameNode, action: keyof typeof actions): Effect {
-  return {
-    kind: "hadoop",
-    login: rpcLogin(site),
-    protocol: "org.apache.hadoop.hdfs.protocol.ClientProtocol",
-    method: "setSafeMode",
-    request: { 1: actions[action], 2: 0 },
-  };
+export function setSafeMode({ site }: NameNode, action: keyof typeof actions): Effect {
+  return dfsAdmin(site, { method: "setSafeMode", request: { 1: actions[action], 2: 0 } }, "-safemode", action);
 }

@@ -20,9 +20,9 @@ export const groupRules: readonly Rule[] = [
     level: "degraded",
     explains: ["kafka/GroupHeldBack"],
     find: ({ transactions }) =>
-      [...hangingByPartition(transactions)].map(([partition, [{ leader, idleMs, startOffset, evidence }]]) => ({
+      [...hangingByPartition(transactions)].map(([partition, [{ leader, name, startOffset, evidence }]]) => ({
         subject: { kind: "object", object: partition, member: leader },
-        facts: { partition, idleMs, startOffset },
+        facts: { partition, name, startOffset },
         evidence: [evidence],
       })),
   },

@@ -2,9 +2,12 @@ import { sentence, type Sentence } from "../../../../contract/sentence";
 import { conditionsOf, type OfMember } from "../../shared/conditions";
 import { processChecks } from "../../shared/member-process";
 import { votingChecks } from "../../shared/voting";
-import type { Throttle } from "../answers";
+import { nameOfPartition, type Throttle } from "../answers";
+import { failedOn } from "../directories";
+import type { DirectoryOnDisk } from "../on-disk";
 import { copiedOf, misplaced, whyNoRoom } from "../placement";
 import { whyNotGone, whyNotSet } from "../throttle";
+import type { OpenTransaction } from "../transactions";
 import { controllersOf, heldBy, kafkaVoting, notPreferred, serverIn, type KafkaSnapshot } from "../snapshot";
 
 /** Partitions that get other replicas, as `placementText` writes them. */
@@ -16,6 +19,16 @@ interface OfPlacement {
 /** Settings that slow copies down, as JSON. */
 interface OfThrottles {
   readonly settings: string;
+}
+
+interface OfTransaction {
+  readonly partition: string;
+  readonly producerId: number;
+  readonly startOffset: number;
+}
+
+interface OfDirectory extends OfMember {
+  readonly path: string;
 }
 
 const voting = votingChecks("kafka", kafkaVoting);
@@ -48,6 +61,19 @@ export const {
     const count = heldBy(now, server.nodeId).dependent;
     return count === 0 ? null : sentence("kafka/partitions-depend", { member, count });
   },
+  /** Whatever these brokers are doing, all others are in sync, and enough for every partition to take writes. */
+  rackSpared: (now, { members }: { readonly members: string }): Sentence | null => {
+    if (now.layout === null) return sentence("kafka/partitions-untold");
+    const own = new Set(members.split(", ").map((member) => serverIn(now, member)?.nodeId));
+    const isOutside = (id: number): boolean => !own.has(id);
+    let [short, count] = [0, 0];
+    for (const { replicas, inSync, lacking, least } of now.partitions) {
+      short += Number(lacking.some(isOutside));
+      count += Number(!replicas.every(isOutside) && inSync.filter(isOutside).length < (least ?? Infinity));
+    }
+    if (short > 0) return sentence("kafka/some-lacking", { count: short });
+    return count === 0 ? null : sentence("kafka/partitions-depend", { member: members, count });
+  },
   noneLacking: (now) => {
     if (now.layout === null) return sentence("kafka/partitions-untold");
     const count = now.partitions.filter(({ lacking }) => lacking.length > 0).length;
@@ -65,6 +91,28 @@ export const {
     const count = notPreferred(now).length;
     return count === 0 ? null : sentence("kafka/others-lead", { count });
   },
+  handedOver: (now, { member, placement }: OfMember & OfPlacement) => {
+    if (now.layout === null) return sentence("kafka/partitions-untold");
+    const nodeId = serverIn(now, member)?.nodeId;
+    const count = misplaced(now, placement, ({ leader }) => leader >= 0 && leader !== nodeId).length;
+    return count === 0 ? null : sentence("kafka/still-leads", { member, count });
+  },
+  /** Of each partition the placement names the one broker that an unclean election would make its leader. */
+  wouldLead: (now, { placement }: OfPlacement) => {
+    if (now.layout === null) return sentence("kafka/partitions-untold");
+    const heirs = new Set(now.offline.map((one) => `${nameOfPartition(one)}:${one.copies[0]?.id}`));
+    return placement.split(" ").every((one) => heirs.has(one)) ? null : sentence("kafka/election-changed");
+  },
+  online: (now, { placement }: OfPlacement) => {
+    if (now.layout === null) return sentence("kafka/partitions-untold");
+    const count = misplaced(now, placement, ({ leader }) => leader >= 0).length;
+    return count === 0 ? null : sentence("kafka/still-offline", { count });
+  },
+  /** What it has is not about to come back: it is not starting, nor merely cut off from the controllers. */
+  notComingBack: (now, { member }: OfMember) =>
+    ["fenced", "refusing", "silent"].includes(serverIn(now, member)?.standing.kind ?? "")
+      ? sentence("kafka/may-come-back", { member })
+      : null,
   noneMoving: ({ layout }) => {
     if (layout === null) return sentence("kafka/partitions-untold");
     const { moving } = layout.from;
@@ -86,9 +134,57 @@ export const {
   room: (now, { placement }: OfPlacement) => whyNoRoom(now, placement),
   throttleSet: (now, { settings }: OfThrottles) => whyNotSet(now, JSON.parse(settings) as readonly Throttle[]),
   throttleGone: (now, { settings }: OfThrottles) => whyNotGone(now, JSON.parse(settings) as readonly Throttle[]),
+  transactionHangs: (now, wanted: OfTransaction) => {
+    const found = transactionIn(now, wanted);
+    if (found?.standing.kind === "hanging") return null;
+    if (found?.standing.kind === "unsettled") return found.standing.reason;
+    return sentence("kafka/transaction-not-hanging", { partition: wanted.partition });
+  },
+  /** Only the partition's leader tells it. */
+  transactionEnded: (now, wanted: OfTransaction) => {
+    const { partition } = wanted;
+    if (now.layout === null) return sentence("kafka/partitions-untold");
+    const leader = now.partitions.find((one) => nameOfPartition(one) === partition)?.leader;
+    const told = now.servers.find(({ nodeId }) => nodeId === leader)?.openWrites;
+    if (told?.kind !== "value") return told?.reason ?? sentence("kafka/partitions-untold");
+    return transactionIn(now, wanted) === undefined ? null : sentence("kafka/transaction-still-open", { partition });
+  },
+  directoriesWork: (now, { member }: OfMember) => {
+    const server = serverIn(now, member);
+    if (server?.directories.kind !== "value")
+      return server?.directories.reason ?? sentence("kafka/does-not-run", { member });
+    const failed = failedOn(server).map(({ path }) => path);
+    return failed.length === 0 ? null : sentence("kafka/still-failed", { member, directories: failed.join(", ") });
+  },
+  emptyDirectory: (now, { member, path }: OfDirectory) => {
+    const found = onDiskIn(now, member, path);
+    if ("code" in found) return found;
+    return found.holds === "nothing" && found.missingMount === null
+      ? null
+      : sentence("kafka/not-empty", { member, path });
+  },
+  formatted: (now, { member, path, clusterId }: OfDirectory & { readonly clusterId: string }) => {
+    const found = onDiskIn(now, member, path);
+    if ("code" in found) return found;
+    const isItsOwn = found.clusterId === clusterId && Number(found.nodeId) === serverIn(now, member)?.nodeId;
+    return found.holds === "formatted" && isItsOwn ? null : sentence("kafka/not-formatted", { member, path });
+  },
   /** Nothing slows copies down, whoever set it. */
   noThrottle: (now) => whyNotGone(now, "any"),
 });
+
+function onDiskIn(now: KafkaSnapshot, member: string, path: string): DirectoryOnDisk | Sentence {
+  const told = serverIn(now, member)?.onDisk;
+  if (told?.kind !== "value") return told?.reason ?? sentence("kafka/does-not-run", { member });
+  return told.value.find((one) => one.path === path) ?? sentence("kafka/directory-unknown", { member, path });
+}
+
+function transactionIn({ transactions }: KafkaSnapshot, wanted: OfTransaction): OpenTransaction | undefined {
+  return transactions.find(
+    ({ partition, producerId, startOffset }) =>
+      partition === wanted.partition && producerId === wanted.producerId && startOffset === wanted.startOffset,
+  );
+}
 
 function missingOf(
   now: KafkaSnapshot,

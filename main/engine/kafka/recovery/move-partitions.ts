@@ -1,9 +1,11 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
-import type { Condition, PlannedSteps, RecoveryAction } from "../../engine";
+import type { PlannedSteps, RecoveryAction } from "../../engine";
 import { nothingToDo } from "../../shared/member-process";
 import { placedIn, placesIn } from "../placement";
+import { besideKafkasTool } from "../preview";
 import { heldBy, serverIn, speakerIn, type KafkaSnapshot, type Server } from "../snapshot";
-import { emptied, evened, isUneven, mostMoves, relieved, type Place, type Placed, type Spread } from "../spread";
+import { mostMoves, type Place, type Placed } from "../board";
+import { emptied, evened, isUneven, relieved, type Spread } from "../spread";
 import { checks, holds } from "./judges";
 import { movePlan } from "./moves";
 
@@ -29,7 +31,7 @@ export const emptyBroker: RecoveryAction<KafkaSnapshot> = {
     const server = serverIn(snapshot, target);
     if (server === null) return nothingToDo;
     const spread: Spreading = (partitions, places) => emptied(partitions, places, server.nodeId);
-    const plan = planOf(snapshot, spread, holds.noneLackingElsewhere(target));
+    const plan = planOf(snapshot, spread, server);
     return { ...plan, warnings: [...plan.warnings, sentence("kafka/warning.may-get-new", { member: target })] };
   },
 };
@@ -71,12 +73,13 @@ export const relieveBroker: RecoveryAction<KafkaSnapshot> = {
 export const spreadPartitions: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/spread-partitions",
   risk: "R2",
-  answers: ["kafka/BrokerEmpty"],
+  answers: ["kafka/BrokerEmpty", "kafka/PartitionsShareRack"],
   verifyWithinMs: 60_000,
 
   objections: (snapshot) => {
     const places = placesIn(snapshot);
-    const isEven = !("code" in places) && !isUneven(snapshot.partitions, places);
+    const sharesRacks = (snapshot.racks?.crowded.length ?? 0) > 0;
+    const isEven = !("code" in places) && !sharesRacks && !isUneven(snapshot.partitions, places);
     const lacking = snapshot.layout === null ? null : checks.noneLacking(snapshot);
     const even = isEven ? sentence("kafka/even-already") : null;
     return [...mayNotMove(snapshot), ...[lacking, even].filter((one) => one !== null)];
@@ -111,7 +114,7 @@ function objectionsTo(snapshot: KafkaSnapshot, { member, nodeId }: Server, lacki
 
 type Spreading = (partitions: readonly Placed[], places: readonly Place[]) => Spread;
 
-function planOf(snapshot: KafkaSnapshot, spread: Spreading, complete: Condition = holds.noneLacking()): PlannedSteps {
+function planOf(snapshot: KafkaSnapshot, spread: Spreading, leaving: Server | null = null): PlannedSteps {
   const places = placesIn(snapshot);
   const speaker = speakerIn(snapshot);
   if (speaker === null || "code" in places) return nothingToDo;
@@ -123,7 +126,9 @@ function planOf(snapshot: KafkaSnapshot, spread: Spreading, complete: Condition 
     return { ...nothingToDo, objections: [sentence("kafka/no-place", facts)] };
   }
   if (moves.length === 0) return nothingToDo;
+  const complete = leaving === null ? holds.noneLacking() : holds.noneLackingElsewhere(leaving.member);
+  const staying = places.map(({ id }) => id).filter((id) => id !== leaving?.nodeId);
   const plan = movePlan(speaker, moves, partitions, places, complete);
   const more = moves.length < mostMoves ? [] : [sentence("kafka/warning.more-moves", { count: moves.length })];
-  return { ...plan, warnings: [...plan.warnings, ...more] };
+  return { ...plan, warnings: [...plan.warnings, besideKafkasTool(partitions, staying), ...more] };
 }

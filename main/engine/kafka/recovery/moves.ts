@@ -5,7 +5,7 @@ import { placementText } from "../placement";
 import { addedBy, copiedBytes, previewOf } from "../preview";
 import { callOf } from "../settings";
 import type { Server } from "../snapshot";
-import type { Move, Place, Placed } from "../spread";
+import type { Move, Place, Placed } from "../board";
 import { holds } from "./judges";
 import { electCall, electStep } from "./steps";
 import { removeThrottles, setThrottles, throttlesFor } from "./throttles";

@@ -10,18 +10,15 @@ import { serverSteps } from "./steps";
 export const restartServer: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/restart-server",
   risk: "R2",
-  answers: [
-    "kafka/ServerStopped",
-    "kafka/ServerHung",
-    "kafka/NoQuorum",
-    "kafka/BrokerFenced",
-    "kafka/PartitionsOffline",
-  ],
+  answers: ["kafka/ServerStopped", "kafka/ServerHung", "kafka/NoQuorum", "kafka/BrokerFenced", "kafka/HasLastCopies"],
   verifyWithinMs: 120_000,
+  byItself: { kind: "start", answers: ["kafka/ServerStopped"] },
 
   objections: () => [],
   targets: (snapshot) =>
-    snapshot.servers.map((server) => ({ target: server.member, objections: objectionsTo(snapshot, server) })),
+    snapshot.servers
+      .toSorted((one, other) => Number(isMissed(snapshot, other)) - Number(isMissed(snapshot, one)))
+      .map((server) => ({ target: server.member, objections: objectionsTo(snapshot, server) })),
 
   plan: (snapshot, target) => {
     const server = serverIn(snapshot, target);
@@ -39,6 +36,11 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
     };
   },
 };
+
+/** The first target is offered against a lost quorum, which the start of a broker would not mend. */
+function isMissed({ quorum }: KafkaSnapshot, { site }: Server): boolean {
+  return quorum === null && site.settings.controllerPort !== 0;
+}
 
 function objectionsTo(snapshot: KafkaSnapshot, server: Server): readonly Sentence[] {
   const { member, standing } = server;

@@ -1,7 +1,8 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
-import type { RecoveryAction, Step } from "../../engine";
+import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
-import { speakerIn, type KafkaSnapshot, type Server } from "../snapshot";
+import { byRack, namesIn, turnOf } from "../../shared/one-after-the-other";
+import { controllersOf, speakerIn, type KafkaSnapshot, type Server } from "../snapshot";
 import { checks, holds } from "./judges";
 import { electStep, patientSteps } from "./steps";
 
@@ -28,27 +29,62 @@ export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
   },
   targets: () => [{ target: everyone, objections: [] }],
 
+  plan: (snapshot) =>
+    planOf(
+      snapshot,
+      inOrder(snapshot).map((server) => [server]),
+    ),
+};
+
+/** The same, but the brokers of one rack catch up side by side. Controllers go one by one, for their majority. */
+export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
+  ...rollingRestart,
+  action: "kafka/rolling-restart-by-rack",
+  objections: (snapshot) =>
+    racksIn(snapshot).some(({ length }) => length > 1)
+      ? rollingRestart.objections(snapshot)
+      : [sentence("kafka/no-shared-rack")],
   plan: (snapshot) => {
-    const { servers } = snapshot;
-    const speaker = speakerIn(snapshot);
-    if (speaker === null) return nothingToDo;
-    const goal = [holds.noneLacking(), ...servers.map(({ member }) => holds.serves(member))];
-    const steps = inOrder(snapshot).flatMap(({ member, ...server }): readonly Step[] => [
-      patientSteps.stop({ member, ...server }, [
-        holds.noneLacking(),
-        holds.majorityWithout(member),
-        holds.writesWithout(member),
-      ]),
-      patientSteps.start({ member, ...server }, [holds.serves(member), holds.noneLacking()]),
-    ]);
-    return {
-      steps: [...steps, electStep(speaker, null)],
-      warnings: [sentence("kafka/warning.each-moves")],
-      assumptions: layout("kafka", servers),
-      goal: [...goal, holds.preferredLead()],
-    };
+    const racks = racksIn(snapshot);
+    // Here and not in every cycle: it takes a walk over all partitions for each rack.
+    const objections = racks.flatMap((rack) =>
+      rack.length > 1 ? (checks.rackSpared(snapshot, namesIn(rack)) ?? []) : [],
+    );
+    const plan = planOf(snapshot, racks);
+    return { ...plan, objections, warnings: [sentence("kafka/warning.whole-rack"), ...plan.warnings] };
   },
 };
+
+function planOf(snapshot: KafkaSnapshot, batches: readonly (readonly Server[])[]): PlannedSteps {
+  const speaker = speakerIn(snapshot);
+  if (speaker === null) return nothingToDo;
+  return {
+    steps: [...batches.flatMap(stepsOf), electStep(speaker, null)],
+    warnings: [sentence("kafka/warning.each-moves")],
+    assumptions: layout("kafka", snapshot.servers),
+    goal: [holds.noneLacking(), ...snapshot.servers.map(({ member }) => holds.serves(member)), holds.preferredLead()],
+  };
+}
+
+function stepsOf(batch: readonly Server[], batchAt: number): readonly Step[] {
+  const allBack = [...batch.map(({ member }) => holds.serves(member)), holds.noneLacking()];
+  return batch.flatMap((server, at) => {
+    const { member } = server;
+    const isSafe =
+      batch.length > 1
+        ? [holds.rackSpared(namesIn(batch)), ...batch.slice(0, at).map((one) => holds.runs(one.member))]
+        : [holds.noneLacking(), holds.majorityWithout(member), holds.writesWithout(member)];
+    // The very first is waited for too: what keeps it from serving shall reach no other.
+    const back = server === batch.at(-1) || batchAt + at === 0 ? allBack : [holds.runs(member)];
+    return turnOf(member, [patientSteps.stop(server, isSafe), patientSteps.start(server, back)]);
+  });
+}
+
+function racksIn(snapshot: KafkaSnapshot): readonly (readonly Server[])[] {
+  const racks = new Map(snapshot.layout?.brokers.map(({ id, rack }) => [id, rack]));
+  const controllers = controllersOf(snapshot);
+  return byRack(inOrder(snapshot), (one) => (controllers.includes(one) ? null : (racks.get(one.nodeId) ?? null)));
+}
 
 function risksWithout(snapshot: KafkaSnapshot, member: string): readonly Sentence[] {
   return [checks.writesWithout(snapshot, { member }), checks.majorityWithout(snapshot, { member })].filter(

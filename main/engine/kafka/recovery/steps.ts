@@ -13,17 +13,17 @@ export const serverSteps = processSteps("kafka", holds, { stopMs: 150_000, start
 /** Between two servers all replicas have to be in sync again, and a broker that was away copies what it missed. */
 export const patientSteps = processSteps("kafka", holds, { stopMs: 150_000, startMs: 1_800_000 });
 
-const electMs = 30_000;
-const preferred = 0;
+export const electMs = 30_000;
+const elections = { preferred: 0, unclean: 1 };
 
 type Elected = readonly Pick<Partition, "topic" | "index">[] | null;
 
 /** `of` are the partitions to be elected for; null means every one there is. */
-export function electCall({ site }: Server, of: Elected): KafkaCall {
+export function electCall({ site }: Server, of: Elected, election: keyof typeof elections = "preferred"): KafkaCall {
   const wanted = new Map<string, number[]>();
   for (const { topic, index } of of ?? []) wanted.set(topic, [...(wanted.get(topic) ?? []), index]);
   const topicPartitions = of === null ? null : [...wanted].map(([topic, partitions]) => ({ topic, partitions }));
-  const body = { electionType: preferred, topicPartitions, timeoutMs: electMs };
+  const body = { electionType: elections[election], topicPartitions, timeoutMs: electMs };
   return callOf(site, { request: "ElectLeaders", body });
 }
 

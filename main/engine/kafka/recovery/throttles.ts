@@ -2,7 +2,7 @@ import type { KafkaCall } from "../../../probe/probe";
 import { brokerResource, throttleLists, throttleRates, topicResource, type Throttle } from "../answers";
 import { callOf } from "../settings";
 import type { Server } from "../snapshot";
-import type { Move } from "../spread";
+import type { Move } from "../board";
 
 const [set, remove] = [0, 1];
 

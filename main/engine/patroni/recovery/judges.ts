@@ -1,6 +1,6 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { Condition } from "../../engine";
-import { conditionsOf, type OfMember } from "../../shared/conditions";
+import { conditionsOf, type OfMember, type OfProcess } from "../../shared/conditions";
 import { layout, processChecks } from "../../shared/member-process";
 import { isSynchronous, listedSynchronous, obstaclesTo } from "../candidates";
 import { storeSaid } from "../store";
@@ -13,6 +13,7 @@ import {
   memberIn,
   memberNamed,
   namedLeaders,
+  serverPid,
   soleLeader,
   streams,
   streamsFrom,
@@ -24,7 +25,11 @@ import {
 } from "../snapshot";
 
 /** What the recoveries of Patroni ask of its members. */
-export const { holds, judges: patroniJudges } = conditionsOf<PatroniSnapshot>("patroni")({
+export const {
+  holds,
+  checks,
+  judges: patroniJudges,
+} = conditionsOf<PatroniSnapshot>("patroni")({
   ...processChecks("patroni", memberIn),
   leads: (now, { member }: OfMember) => leads(now, member),
   timeline: (now, { member, timeline: wanted }: OfMember & { readonly timeline: number }) => {
@@ -54,6 +59,13 @@ export const { holds, judges: patroniJudges } = conditionsOf<PatroniSnapshot>("p
     return target === null ? sentence("patroni/is-not-replica", { member }) : mostAdvanced(now, target);
   },
   follows: (now, { member }: OfMember) => follows(now, member),
+  /** A Patroni that is paused would leave its server running when it is stopped. */
+  allFollow: (now): Sentence | null => {
+    const leader = soleLeader(now)?.member;
+    if (leader === undefined) return sentence("patroni/no-sole-leader");
+    const reasons = now.members.map(({ member }) => (member === leader ? leads : follows)(now, member));
+    return reasons.find((one) => one !== null) ?? pauseIs(now, false);
+  },
   paused: (now) => pauseIs(now, true),
   notPaused: (now) => pauseIs(now, false),
   /** By the settings, and by a replica that the leader waits for. */
@@ -72,6 +84,11 @@ export const { holds, judges: patroniJudges } = conditionsOf<PatroniSnapshot>("p
   takesNoWrites: (now, { member }: OfMember) =>
     memberIn(now, member)?.takesWrites === false ? null : sentence("patroni/may-take-writes", { member }),
   anotherTakesWrites: (now, { member }: OfMember) => anotherTakesWrites(now, member),
+  writesAs: (now, { member, pid }: OfProcess) =>
+    writers(now).some((one) => one.member === member && serverPid(one) === pid)
+      ? null
+      : sentence("patroni/does-not-take-writes", { member }),
+  replaced: (now, { member }: OfMember) => anotherTakesWrites(now, member) ?? notReplaced(now, member),
   answers: (now, { member }: OfMember) =>
     memberIn(now, member)?.status.kind === "value" ? null : sentence("patroni/does-not-answer", { member }),
 });
@@ -150,6 +167,20 @@ export function anotherTakesWrites(now: PatroniSnapshot, member: string): Senten
     other !== undefined &&
     answering(now).some(({ cluster }) => cluster.kind === "value" && leaderIn(cluster.value) === other.name);
   return others.length === 1 && isNamed ? null : sentence("patroni/no-other-leader", { member });
+}
+
+/**
+ * Who leads in another store, set up an empty cluster in a wiped one, or was promoted by hand during a pause has replaced nobody. Of two members
+ * the other's word is all there is.
+ */
+function notReplaced(now: PatroniSnapshot, member: string): Sentence | null {
+  const witnesses = now.members.filter(({ cluster }) => cluster.kind === "value").length;
+  const isAgreed = namedLeaders(now).length === 1 && witnesses * 2 > now.members.length - 1;
+  const [own, theirs] = [memberIn(now, member), writers(now).find((one) => one.member !== member)].map((one) =>
+    one == null ? null : timelineOf(one),
+  );
+  const wasPromoted = (theirs ?? 0) > (own ?? 1);
+  return isAgreed && wasPromoted ? pauseIs(now, false) : sentence("patroni/not-replaced", { member });
 }
 
 /** Of the replicas that answer none may have a newer history or more of it than the target: what it lacks would be lost. */

@@ -11,6 +11,7 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
   risk: "R2",
   answers: ["patroni/PatroniStopped", "patroni/PatroniHung", "patroni/PrimaryUnguarded", "patroni/NoLeader"],
   verifyWithinMs: 120_000,
+  byItself: { kind: "start", answers: ["patroni/PatroniStopped"] },
 
   objections: () => [],
   targets: (snapshot) =>

@@ -7,7 +7,8 @@ import { holds } from "./judges";
 
 /** Patroni looks for the outcome itself for twice ten seconds or twice loop_wait before it answers (3.0). */
 const changeLeaderMs = 90_000;
-const callMs = 20_000;
+/** Each member takes a setting in with its next loop, and the leader makes a replica synchronous one loop later; a loop may take thirty seconds. */
+const setForAllMs = 90_000;
 const restartMs = 120_000;
 const reinitializeMs = 600_000;
 
@@ -75,43 +76,47 @@ export function failOver(candidate: PatroniMember): Step {
 export function setPause(by: PatroniMember, paused: boolean): Step {
   const on = { title: sentence("patroni/step.pause"), shown: holds.paused() };
   const off = { title: sentence("patroni/step.resume"), shown: holds.notPaused() };
-  return setForAll(by, "pause", paused, { on, off });
+  return setForAll(by, "pause", { wanted: paused, before: paused ? null : true }, { on, off });
 }
 
-export function setSynchronous(by: PatroniMember, synchronous: boolean): Step {
+/** `before` is the setting as it was read: from Patroni 4 on it may be `quorum`, which its undo must not make a plain `true`. */
+export function setSynchronous(by: PatroniMember, synchronous: boolean, before: Value): Step {
   const on = { title: sentence("patroni/step.synchronousOn"), shown: holds.synchronous() };
   const off = { title: sentence("patroni/step.synchronousOff"), shown: holds.asynchronous() };
-  return setForAll(by, "synchronous_mode", synchronous, { on, off });
+  return setForAll(by, "synchronous_mode", { wanted: synchronous, before }, { on, off });
 }
+
+/** `null` takes a setting out of those that all members share. */
+type Value = boolean | string | null;
 
 interface Switched {
   readonly title: Step["title"];
   readonly shown: Condition;
 }
 
-/** A switch among the settings that all members share; `null` takes it out of them. */
+/** A switch among the settings that all members share. */
 function setForAll(
   by: PatroniMember,
   name: string,
-  wanted: boolean,
+  { wanted, before: valueBefore }: { readonly wanted: boolean; readonly before: Value },
   { on, off }: { readonly on: Switched; readonly off: Switched },
 ): Step {
-  const effect = (value: true | null): Effect => rest(by.site, "PATCH", "/config", { [name]: value });
+  const effect = (value: Value): Effect => rest(by.site, "PATCH", "/config", { [name]: value });
   const [after, before] = wanted ? [on, off] : [off, on];
   return {
     title: after.title,
     node: by.node,
     effect: effect(wanted ? true : null),
     changes: true,
-    deadlineMs: callMs,
+    deadlineMs: setForAllMs,
     preconditions: [before.shown],
     postconditions: [after.shown],
     undo: {
       kind: "by",
       title: before.title,
       node: by.node,
-      effect: effect(wanted ? null : true),
-      deadlineMs: callMs,
+      effect: effect(valueBefore),
+      deadlineMs: setForAllMs,
       preconditions: [after.shown],
       postconditions: [before.shown],
     },

@@ -37,9 +37,9 @@ function forWholeCluster(action: string, wanted: boolean): RecoveryAction<Patron
     },
     plan: (snapshot) => {
       const leader = soleLeader(snapshot);
-      if (leader === null) return nothingToDo;
+      if (leader === null || snapshot.settings === null) return nothingToDo;
       return {
-        steps: [setSynchronous(leader, wanted)],
+        steps: [setSynchronous(leader, wanted, snapshot.settings.synchronousMode)],
         warnings: [sentence(wanted ? "patroni/warning.commits-slower" : "patroni/warning.commits-alone")],
         assumptions: layoutOf(snapshot),
         goal: [wanted ? holds.synchronous() : holds.asynchronous()],

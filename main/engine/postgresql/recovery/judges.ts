@@ -17,6 +17,7 @@ import {
   type Standing,
 } from "../snapshot";
 import { objectionsToHistory } from "../strangers";
+import { longestRecordBytes, whyPerhapsReplaced } from "./replaced";
 
 interface OfTimeline {
   readonly timeline: number;
@@ -26,7 +27,11 @@ interface OfSlot extends OfMember {
 }
 
 /** What the recoveries of PostgreSQL ask of its servers. */
-export const { holds, judges: postgresqlJudges } = conditionsOf<ServersSnapshot>("postgresql")({
+export const {
+  holds,
+  checks,
+  judges: postgresqlJudges,
+} = conditionsOf<ServersSnapshot>("postgresql")({
   ...processChecks("postgresql", serverIn),
   primary: (now, { member }: OfMember) => isPrimary(now, member),
   solePrimary: (now, { member }: OfMember) => {
@@ -38,6 +43,13 @@ export const { holds, judges: postgresqlJudges } = conditionsOf<ServersSnapshot>
   noPrimary: (now) => (primariesOf(now).length === 0 ? null : sentence("postgresql/a-primary-is-there")),
   /** Stricter: every server but this one was read, and is none. */
   noOtherPrimary: (now, { member }: OfMember) => otherPrimary(now, member, []),
+  /** Of a primary that is stopped. */
+  notReplaced: (now, { member }: OfMember) => {
+    const lost = serverIn(now, member);
+    return lost?.standing.kind === "stopped"
+      ? whyPerhapsReplaced(now, lost)
+      : sentence("postgresql/not-proven-stopped", { member });
+  },
   /** The same, but for those whose hosts are lost: without them the old primary could never be started again. */
   noOtherPrimaryInReach: (now, { member }: OfMember) => otherPrimaryInReach(now, member),
   /** Seen, which no later reading that fails can take back. */
@@ -83,6 +95,14 @@ export const { holds, judges: postgresqlJudges } = conditionsOf<ServersSnapshot>
       : sentence("postgresql/other-history", { member, timeline: String(state?.timeline ?? "?") });
   },
   streams: (now, { member, primary }: OfMember & { readonly primary: string }) => streamsFrom(now, member, primary),
+  /** From whomever: a standby may feed another. */
+  allStream: (now): Sentence | null => {
+    const primary = solePrimary(now)?.member;
+    if (primary === undefined) return sentence("postgresql/no-sole-primary");
+    const fed = standbysOf(now).filter(({ standing }) => standing.state.receiver?.status === "streaming");
+    const other = now.servers.find(({ member }) => member !== primary && !fed.some((one) => one.member === member));
+    return other === undefined ? null : sentence("postgresql/does-not-stream", { member: other.member, primary });
+  },
   slot: (now, { member, slot }: OfSlot) =>
     slotOf(serverIn(now, member), slot) === null ? sentence("postgresql/slot-not-there", { member, slot }) : null,
   noSlot: (now, { member, slot }: OfSlot) => {
@@ -194,9 +214,6 @@ function fileLocksOf(server: Server | null): readonly StartLock[] {
   const locks = server?.liveness.kind === "value" ? server.liveness.value.locks : [];
   return locks.filter((lock) => lock !== "masked");
 }
-
-/** A checkpoint's record takes some hundred bytes, and the header of a page. */
-const longestRecordBytes = 1 << 20;
 
 /** What a standby lacks of all that a server wrote that was shut down; null where it has everything. */
 function lacksOf(now: ServersSnapshot, member: string, old: Server | null): Sentence | null {

@@ -20,6 +20,7 @@ export const rejoin: RecoveryAction<ServersSnapshot> = {
   risk: "R2",
   answers: ["postgresql/ServerStopped"],
   verifyWithinMs: 60_000,
+  byItself: { kind: "rejoin", answers: ["postgresql/ServerStopped"] },
 
   objections: objectionsToJoin,
   targets: (snapshot) =>

@@ -13,6 +13,7 @@ export const repoint: RecoveryAction<ServersSnapshot> = {
   risk: "R1",
   answers: ["postgresql/StandbyNotStreaming"],
   verifyWithinMs: 60_000,
+  byItself: { kind: "rejoin", answers: ["postgresql/StandbyNotStreaming"] },
 
   objections: (snapshot) => (solePrimary(snapshot) === null ? [sentence("postgresql/no-sole-primary")] : []),
   targets: (snapshot) => {

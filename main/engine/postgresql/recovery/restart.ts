@@ -46,7 +46,7 @@ export const restart: RecoveryAction<ServersSnapshot> = {
       warnings: [
         ...beside.warnings,
         ...(isPrimary
-          ? [sentence("postgresql/warning.writes-stop", { primary: member }), ...managersNotSeen(snapshot)]
+          ? [sentence("postgresql/warning.writes-stop-meanwhile", { primary: member }), ...managersNotSeen(snapshot)]
           : []),
       ],
       assumptions: layoutOf(snapshot),

@@ -93,6 +93,14 @@ export const {
     const twice = contested(now)[0];
     return twice === undefined ? null : sentence("redis-cluster/claimed-twice", { members: namesOf(twice.by) });
   },
+  allCopy: (now): Sentence | null => {
+    return (
+      mastersServe(now) ??
+      openSlots(now) ??
+      now.nodes.map(({ member }) => notJoined(now, member)).find((one) => one !== null) ??
+      null
+    );
+  },
   noneOpen: (now) => openSlots(now),
   mastersServe: (now) => mastersServe(now),
   joined: (now, { member }: OfMember) => notJoined(now, member),

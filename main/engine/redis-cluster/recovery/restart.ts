@@ -7,7 +7,7 @@ import { isEligible, isReplica, nameOf, nodeById, nodeIn, type ClusterNode, type
 import { countSlots } from "../topology";
 import { holds, lostMasters } from "./judges";
 
-const steps = processSteps("redis-cluster", { ...holds, runs: holds.joined }, serverTimes);
+export const nodeSteps = processSteps("redis-cluster", { ...holds, runs: holds.joined }, serverTimes);
 
 /** Stops a replica and starts it again, or ends one that hangs. A master must hand its shard over first. */
 export const restartNode: RecoveryAction<ClusterSnapshot> = {
@@ -26,7 +26,8 @@ export const restartNode: RecoveryAction<ClusterSnapshot> = {
     const before = layout("redis-cluster", [node]);
     const joined = [holds.joined(target)];
     return {
-      steps: steps.restart(node, before, joined),
+      // It may have been promoted since, as while others had their turn.
+      steps: nodeSteps.restart(node, [...before, holds.ownsCount({ member: target, count: 0 })], joined),
       warnings: [
         ...lossOf(snapshot, node),
         ...(isReplica(node) ? [] : [sentence("redis-cluster/warning.restart", { member: target })]),
@@ -44,6 +45,7 @@ export const startNode: RecoveryAction<ClusterSnapshot> = {
   risk: "R2",
   answers: ["redis-cluster/NodeStopped", "redis-cluster/ShardWithoutMaster"],
   verifyWithinMs: 120_000,
+  byItself: { kind: "start", answers: ["redis-cluster/NodeStopped"] },
   objections: () => [],
   targets: (snapshot) =>
     snapshot.nodes
@@ -55,7 +57,7 @@ export const startNode: RecoveryAction<ClusterSnapshot> = {
     const joined: readonly Condition[] = [holds.joined(target)];
     const emptied = emptiedWarning(snapshot, node);
     return {
-      steps: [{ ...steps.start(node, joined), preconditions: [holds.stopped(target)] }],
+      steps: [{ ...nodeSteps.start(node, joined), preconditions: [holds.stopped(target)] }],
       warnings: [
         ...emptied,
         ...(lostMasters(snapshot).includes(target)

@@ -59,6 +59,7 @@ export const {
       : sentence("redis-sentinel/not-demoted", { member });
   },
   copies: (now, { member, master }: OfMember & { readonly master: string }) => copies(now, member, master),
+  allCopy: (now) => notAllWell(now),
   countsOnly: (now, { member, sentinels, replicas }: OfMember & OfCounts) => {
     const one = sentinelIn(now, member);
     const counted = one?.master.kind === "value" ? one.master.value : null;
@@ -85,6 +86,27 @@ export const {
 interface OfCounts {
   readonly sentinels: number;
   readonly replicas: number;
+}
+
+/** One master that all others copy, and every sentinel hears them as they run now. */
+function notAllWell(now: SentinelSnapshot): Sentence | null {
+  const master = soleMaster(now);
+  if (master === null) return sentence("redis-sentinel/no-sole-master");
+  const ofSentinel = (one: Sentinel): Sentence | null => {
+    const { member } = one;
+    if (!watchingSentinels(now).includes(one)) return sentence("redis-sentinel/does-not-watch", { member });
+    const heard = one.replicas.kind === "value" ? one.replicas.value.filter(({ flags }) => isHeard(flags)) : [];
+    const isHeardNow = (replica: DataServer): boolean => heard.some(({ runId }) => runId === infoOf(replica)?.runId);
+    const unheard = replicasOf(now).filter((replica) => !isHeardNow(replica));
+    return unheard.length === 0
+      ? null
+      : sentence("redis-sentinel/does-not-hear", { member, members: namesOf(unheard) });
+  };
+  const reasons = [
+    ...now.data.filter((one) => one !== master).map(({ member }) => copies(now, member, master.member)),
+    ...now.sentinels.map(ofSentinel),
+  ];
+  return reasons.find((one) => one !== null) ?? disagreement(now, master.member) ?? notCalm(now);
 }
 
 function sentinelIn(now: SentinelSnapshot, member: string): Sentinel | null {

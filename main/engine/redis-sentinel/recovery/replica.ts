@@ -22,6 +22,7 @@ export const repointReplica: RecoveryAction<SentinelSnapshot> = {
   risk: "R2",
   answers: ["redis-sentinel/ReplicaAstray"],
   verifyWithinMs: 60_000,
+  byItself: { kind: "rejoin", answers: ["redis-sentinel/ReplicaAstray"] },
   objections: (snapshot) => {
     const master = soleMaster(snapshot);
     if (master === null) return [sentence("redis-sentinel/no-sole-master")];

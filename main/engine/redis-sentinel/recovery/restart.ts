@@ -18,7 +18,7 @@ import { votesNeeded } from "../tolerance";
 import { holds } from "./judges";
 import { pointAt } from "./replica";
 
-const steps = processSteps("redis-sentinel", { ...holds, runs: holds.serving }, serverTimes);
+export const memberSteps = processSteps("redis-sentinel", { ...holds, runs: holds.serving }, serverTimes);
 type Member = SentinelSnapshot["members"][number];
 
 /** Stops a replica or a sentinel and starts it again, or ends one that hangs. A master must hand its role over first. */
@@ -36,10 +36,12 @@ export const restartMember: RecoveryAction<SentinelSnapshot> = {
     const one = memberIn(snapshot, target);
     if (one === null) return nothingToDo;
     const before = layout("redis-sentinel", [one]);
+    // It may have been promoted since, as while others had their turn.
+    const stillReplica = one.kind === "data" ? [holds.anotherMaster(target)] : [];
     const back = backInPlace(snapshot, one);
     const replaced = replacedBy(snapshot, one);
     return {
-      steps: [...steps.restart(one, before, back), ...replaced.steps],
+      steps: [...memberSteps.restart(one, [...before, ...stillReplica], back), ...replaced.steps],
       warnings: replaced.warnings,
       assumptions: before,
       goal: [...back, ...replaced.goal],
@@ -58,6 +60,7 @@ export const startMember: RecoveryAction<SentinelSnapshot> = {
     "redis-sentinel/NobodyWatches",
   ],
   verifyWithinMs: 120_000,
+  byItself: { kind: "start", answers: ["redis-sentinel/NodeStopped"] },
   objections: () => [],
   targets: (snapshot) =>
     snapshot.members
@@ -71,7 +74,7 @@ export const startMember: RecoveryAction<SentinelSnapshot> = {
     const starts = isUntoldWhoCopies(snapshot) ? "may-be-copied" : "starts-empty";
     const replaced = replacedBy(snapshot, one);
     return {
-      steps: [{ ...steps.start(one, back), preconditions: [holds.stopped(target)] }, ...replaced.steps],
+      steps: [{ ...memberSteps.start(one, back), preconditions: [holds.stopped(target)] }, ...replaced.steps],
       warnings: [
         ...(emptied.length > 0
           ? [sentence(`redis-sentinel/warning.${starts}`, { member: target, replicas: namesOf(emptied) })]

@@ -46,13 +46,15 @@ export function parseBeans(what: string, text: string): Beans {
 /** How busy a daemon is. */
 export interface Load {
   readonly heap: { readonly usedBytes: number; readonly maxBytes: number };
-  /** Over all its ports, the slowest one's times. */
+  /** Over all its ports, the slowest one's times; null where it counts none, as a ResourceManager that was active once (3.4). */
   readonly calls: {
     readonly waiting: number;
+    /** Handlers that are at work on a call; null before 3.3.5. */
+    readonly handled: number | null;
     readonly connections: number;
     readonly queueMs: number;
     readonly takesMs: number;
-  };
+  } | null;
 }
 
 const mebibyte = 1 << 20;
@@ -60,7 +62,7 @@ const mebibyte = 1 << 20;
 /** Null while it starts. */
 export function loadIn({ bean, beansLike }: Beans): Load | null {
   const [memory, ports] = [bean("JvmMetrics"), beansLike("RpcActivityForPort")];
-  if (memory === null || ports.length === 0) return null;
+  if (memory === null) return null;
   const sum = (name: string): number => ports.reduce((total, port) => total + port.count(name), 0);
   const most = (name: string): number => Math.max(...ports.map((port) => port.number(name)));
   return {
@@ -68,11 +70,15 @@ export function loadIn({ bean, beansLike }: Beans): Load | null {
       usedBytes: memory.number("MemHeapUsedM") * mebibyte,
       maxBytes: memory.number("MemHeapMaxM") * mebibyte,
     },
-    calls: {
-      waiting: sum("CallQueueLength"),
-      connections: sum("NumOpenConnections"),
-      queueMs: most("RpcQueueTimeAvgTime"),
-      takesMs: most("RpcProcessingTimeAvgTime"),
-    },
+    calls:
+      ports.length === 0
+        ? null
+        : {
+            waiting: sum("CallQueueLength"),
+            handled: ports.every((port) => port.has("NumInProcessHandler")) ? sum("NumInProcessHandler") : null,
+            connections: sum("NumOpenConnections"),
+            queueMs: most("RpcQueueTimeAvgTime"),
+            takesMs: most("RpcProcessingTimeAvgTime"),
+          },
   };
 }

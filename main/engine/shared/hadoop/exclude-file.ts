@@ -3,6 +3,7 @@ import { NotThere, type Probe, type Reading } from "../../../probe/probe";
 import { quote } from "../../../ssh/quote";
 import type { Condition, Step } from "../../engine";
 import type { OfMember } from "../conditions";
+import { rewriteFile } from "../rewrite-file";
 import type { HadoopEngine } from "./messages";
 
 /** The names in the file that lists the workers to be emptied; who reads it tells of it only after having read it anew. */
@@ -48,6 +49,11 @@ export function readList(excluded: Reading<readonly string[]> | null, ways: read
   };
 }
 
+/** The same for lists that differ in their order alone. */
+export function listText(names: readonly string[]): string {
+  return [...new Set(names)].toSorted().join(", ");
+}
+
 /** The conditions that the lists are held to. */
 export function excludeFileChecks<S>(
   engine: HadoopEngine,
@@ -59,6 +65,12 @@ export function excludeFileChecks<S>(
       const excluded = excludedOf(now, member);
       if (excluded?.kind === "value") return null;
       return excluded?.reason ?? sentence(`${engine}/no-exclude-file`, { member });
+    },
+    listIs: (now: S, { member, names }: OfMember & { readonly names: string }): Sentence | null => {
+      const excluded = excludedOf(now, member);
+      if (excluded?.kind !== "value") return excluded?.reason ?? sentence(`${engine}/no-exclude-file`, { member });
+      const has = listText(excluded.value);
+      return has === names ? null : sentence(`${engine}/list-differs`, { member, has, names });
     },
     excluded: (now: S, { member, name }: OfListed): Sentence | null =>
       listOf(now, { member, name })?.own.includes(name) === true
@@ -127,11 +139,7 @@ const withoutNamed = `{
   if (left || !found) print
 }`;
 
-/** Replaces the file, or the one it links to, at once: a disk that is full leaves the old one. The new one has its owner and mode. */
+/** Hadoop takes all of these between two names. */
 function rewrite(file: string, program: string, names: readonly string[]): readonly [string, ...string[]] {
-  const script = `file=$(readlink -f "$1") && new=$(mktemp "$file.XXXXXX") || exit 1
-program=$2; shift 2
-cp -a "$file" "$new" && awk -F '[ \\t\\f\\r]+' "$program" "$@" <"$file" >"$new" && mv -f "$new" "$file" && exit
-rm -f "$new"; exit 1`;
-  return ["/bin/sh", "-c", script, "sh", file, `BEGIN { while (ARGC > 1) named[ARGV[--ARGC]] } ${program}`, ...names];
+  return rewriteFile(file, `BEGIN { FS = "[ \\t\\f\\r]+"; for (at in word) named[word[at]] }\n${program}`, names);
 }

@@ -4,6 +4,7 @@ import { parseInfo, type RedisInfo } from "../../../probe/parse/redis-info";
 import { parsePairs } from "../../../probe/parse/redis-lists";
 import { NotThere, type RedisCall } from "../../../probe/probe";
 import type { NodeAccess } from "../../../ssh/access";
+import { dialled } from "../loopback";
 import { controlText } from "../service-control";
 import { givenTls, inClearOrTls, tlsOf, type TlsSettings } from "../tls";
 import type { redisServerSettings } from "./settings";
@@ -41,14 +42,8 @@ export function foundServers(processes: readonly HostProcess[], names: readonly 
       const place = /\s-?(\S+):(\d+)(?:\s|$)/.exec(title);
       if (place === null) return [];
       const [, host = "", port] = place;
-      return [{ process, host: reachable(host), port: Number(port) }];
+      return [{ process, host: dialled(host), port: Number(port) }];
     });
-}
-
-/** A server that listens on all addresses is reached on the host's own. */
-function reachable(host: string): string {
-  if (host === "*" || host === "0.0.0.0") return "127.0.0.1";
-  return host === "::" || host === "[::]" ? "::1" : host;
 }
 
 /** Which server, and how it is spoken to. */

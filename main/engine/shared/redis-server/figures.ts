@@ -5,6 +5,7 @@ import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
 import { factTable } from "../fact-table";
 import { figureOf, known, missing, none, nothing } from "../figure-of";
+import { notableRise } from "../notable-rise";
 import { gained, infoOf, replicationOf, type RedisEngine, type RedisServer } from "./server";
 
 /** A figure of what a server tells of itself; `otherwise` says why one that answers has none. */
@@ -109,10 +110,13 @@ export function workFigures(engine: string, server: RedisServer): readonly Named
       "evictionRate",
       rate(server, "per-second", (info) => info.statistics.evictedKeys),
     ),
-    of(
-      "clients",
-      told(server, "count", undetermined, (info) => info.clients.connected),
-    ),
+    {
+      ...of(
+        "clients",
+        told(server, "count", undetermined, (info) => info.clients.connected),
+      ),
+      notableRise: notableRise.connections,
+    },
     of(
       "clientLimit",
       told(server, "count", undetermined, (info) => info.clients.most),

@@ -41,11 +41,14 @@ export function serverPatterns(engine: string): readonly LogPattern[] {
       "watch",
       /Full resync (?:from master|requested by replica)|Unable to partial resync|Partial resynchronization not accepted/,
     ),
-    of(
-      "link-lost",
-      "watch",
-      /Connection with (?:master|replica) .*lost|Connection with master lost|MASTER timeout: no data nor PING/,
-    ),
+    {
+      ...of(
+        "link-lost",
+        "watch",
+        /Connection with (?:master|replica) .*lost|Connection with master lost|MASTER timeout: no data nor PING/,
+      ),
+      noticesLoss: /with master|MASTER timeout/,
+    },
     of(
       "save-fails",
       "critical",

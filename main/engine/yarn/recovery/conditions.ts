@@ -68,6 +68,18 @@ export const {
       ? null
       : sentence("yarn/not-heard", { member });
   },
+  allRun: (now): Sentence | null => {
+    const active = activeOf(now);
+    if (active === null) return sentence("yarn/no-one-active");
+    const down = now.daemons.find(({ standing }) => !["running", "active", "standby"].includes(standing.kind));
+    if (down !== undefined) return sentence("yarn/does-not-run", { member: down.member });
+    const unfit = now.daemons.find(
+      ({ kind, member }) => kind === "nodemanager" && listedAs(now, member)?.state !== "RUNNING",
+    );
+    if (unfit !== undefined) return sentence("yarn/not-in-service", { name: unfit.member });
+    const hasHeir = now.resourceManagers.length === 1 || heirsIn(now).length > 0;
+    return hasHeir ? null : sentence("yarn/no-heir", { member: active.member });
+  },
   ...excludeFileChecks<YarnSnapshot>("yarn", (now, member) => resourceManagerIn(now, member)?.excluded ?? null, listOf),
   /** It is given no more containers. */
   emptying: (now, { name }: { readonly name: string }): Sentence | null => {

@@ -1,5 +1,6 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
-import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
+import type { Effect, PlannedSteps, RecoveryAction, Step } from "../../engine";
+import { callOrTool } from "../../shared/hadoop/command-line";
 import { editStep } from "../../shared/hadoop/exclude-file";
 import { controlObjections, layout, nothingToDo, processSteps } from "../../shared/member-process";
 import type { ListedNodeManager } from "../resource-manager";
@@ -16,7 +17,7 @@ import { checks, holds, listOf } from "./conditions";
 
 const deadlineMs = 30_000;
 /** What runs may go on for so long; then it is ended and started elsewhere. */
-const graceSeconds = 3_600;
+export const graceSeconds = 3_600;
 /** As the protocol numbers them: containers that run may end by themselves. */
 const graceful = 2;
 
@@ -54,11 +55,10 @@ const listed = (snapshot: YarnSnapshot): readonly ListedNodeManager[] => listedI
 const targetOf = (snapshot: YarnSnapshot, one: ListedNodeManager): string =>
   nodeManagerOf(snapshot, one)?.member ?? one.name;
 
-function objectionsTo(snapshot: YarnSnapshot): readonly Sentence[] {
+export function objectionsTo(snapshot: YarnSnapshot): readonly Sentence[] {
   const { resourceManagers } = snapshot;
   const active = activeOf(snapshot);
   if (active === null) return [sentence("yarn/no-one-active")];
-  if (active.site.settings.kerberos) return [sentence("yarn/needs-ticket")];
   // One that was not told would have it back in service after the next failover.
   const unwatched = resourceManagersNotFound(snapshot);
   return [
@@ -67,6 +67,10 @@ function objectionsTo(snapshot: YarnSnapshot): readonly Sentence[] {
     ...resourceManagers
       .filter(({ site }) => site.settings.excludeFile === "")
       .map(({ member }) => sentence("yarn/no-exclude-file", { member })),
+    // YARN tells by the name alone what it reads; a plain line in an XML file would keep the next ResourceManager from taking over.
+    ...resourceManagers
+      .filter(({ site }) => /\.xml$/i.test(site.settings.excludeFile))
+      .map(({ member, site }) => sentence("yarn/exclude-file-xml", { member, file: site.settings.excludeFile })),
   ];
 }
 
@@ -112,7 +116,7 @@ function planned(snapshot: YarnSnapshot, target: string, edit: "exclude" | "incl
       ...(edit === "exclude" ? [sentence("yarn/warning.grace", { graceMs: graceSeconds * 1_000 })] : []),
     ],
     assumptions: layout("yarn", resourceManagers),
-    goal: [...edits.flatMap(({ postconditions }) => postconditions), goal],
+    goal: [goal, ...edits.flatMap(({ postconditions }) => postconditions)],
   };
 }
 
@@ -126,13 +130,7 @@ function refreshStep(
   return {
     title: sentence("yarn/step.refreshNodes", { member }),
     node,
-    effect: {
-      kind: "hadoop",
-      login: rpcLogin(site),
-      protocol: "org.apache.hadoop.yarn.server.api.ResourceManagerAdministrationProtocolPB",
-      method: "refreshNodes",
-      request: { 1: graceful, 2: graceSeconds },
-    },
+    effect: refresh(site),
     changes: true,
     deadlineMs,
     preconditions: [
@@ -145,4 +143,18 @@ function refreshStep(
         ? { kind: "needless", reason: sentence("yarn/no-undo.refreshed") }
         : { kind: "none", reason: sentence(isOut ? "yarn/no-undo.emptying" : "yarn/no-undo.returned", { name }) },
   };
+}
+
+export function refresh(site: ResourceManager["site"]): Effect {
+  return callOrTool(
+    site,
+    {
+      kind: "hadoop",
+      login: rpcLogin(site),
+      protocol: "org.apache.hadoop.yarn.server.api.ResourceManagerAdministrationProtocolPB",
+      method: "refreshNodes",
+      request: { 1: graceful, 2: graceSeconds },
+    },
+    ["rmadmin", "-refreshNodes", "-g", String(graceSeconds), "-server"],
+  );
 }

@@ -24,7 +24,9 @@ export const failover: RecoveryAction<YarnSnapshot> = {
     const { member } = active;
     const reasons = [checks.active(snapshot, active), checks.succeeded(snapshot, active)].filter((one) => one !== null);
     const lost = keepsApplications(active) ? [] : [sentence("yarn/applications-not-kept", { member })];
-    return [{ target: member, objections: [...controlObjections("yarn", active), ...reasons, ...lost] }];
+    return [
+      { target: member, objections: [...controlObjections("yarn", active), ...reasons, ...lost], relieves: member },
+    ];
   },
 
   plan: (snapshot, target) => {

@@ -20,6 +20,7 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
     "yarn/NoNodeManager",
   ],
   verifyWithinMs: 180_000,
+  byItself: { kind: "start", answers: ["yarn/ResourceManagerStopped", "yarn/NodeManagerStopped"] },
 
   objections: () => [],
   targets: (snapshot) =>

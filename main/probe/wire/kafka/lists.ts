@@ -39,6 +39,7 @@ export async function askOfEvery(
     const named = { resourceType: topicResource, configurationKeys: ofEvery.topic };
     return ask(request, { resources: topics.map(({ name }) => ({ ...named, resourceName: name })) });
   }
+  if ("partition" in ofEvery) return askOfOffline(ask, request, topics);
   if ("partitionLedBy" in ofEvery) return ask(request, endsOf(topics, ofEvery.partitionLedBy, uncommitted));
   const [ends, readable] = await Promise.all(
     [uncommitted, committed].map((level) => ask("ListOffsets", endsOf(topics, ofEvery.partitionHeldBackOn, level))),
@@ -64,6 +65,29 @@ async function askOfGroups(ask: AskOne, request: KafkaRequest, kind: "all" | "cl
   if (request === "OffsetFetch")
     return ask(request, { groups: groups.map((groupId) => ({ groupId, topics: null })) }, 9);
   return ask(request, request === "DescribeGroups" ? { groups } : { groupIds: groups });
+}
+
+const nobody = -1;
+/** In the place of a broker's number: a replica that does not lead answers too, with the end of its own log. */
+const anyReplica = -2;
+/** Of 2,000 partitions each. */
+const mostPages = 100;
+
+async function askOfOffline(ask: AskOne, request: KafkaRequest, topics: readonly Fields[]): Promise<Fields> {
+  const offline = endsOf(topics, nobody, uncommitted);
+  const named = listOf(offline, "topics").map(({ name }) => ({ name: String(name) }));
+  if (named.length === 0) return { topics: [] };
+  if (request === "ListOffsets") return ask(request, { ...offline, replicaId: anyReplica });
+  const told: Fields[] = [];
+  let cursor: Fields | null = null;
+  for (let page = 0; page < mostPages; page += 1) {
+    const answer = await ask(request, { topics: named, cursor });
+    for (const topic of listOf(answer, "topics"))
+      told.push({ ...topic, partitions: listOf(topic, "partitions").filter(({ leaderId }) => leaderId === nobody) });
+    cursor = answer["nextCursor"] as Fields | null;
+    if (cursor === null) break;
+  }
+  return { topics: told };
 }
 
 /** What `ListOffsets` wants to be told to answer with the ends of all partitions that this broker leads. */

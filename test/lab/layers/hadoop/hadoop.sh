@@ -16,6 +16,8 @@ case $word in
   dfsadmin) class=hdfs.tools.DFSAdmin ;;
   fsck) class=hdfs.tools.DFSck ;;
   dfs) class=fs.FsShell ;;
+  balancer) class=hdfs.server.balancer.Balancer ;;
+  diskbalancer) class=hdfs.tools.DiskBalancerCLI ;;
   resourcemanager) class=yarn.server.resourcemanager.ResourceManager heap=128 ;;
   nodemanager) class=yarn.server.nodemanager.NodeManager ;;
   rmadmin) class=yarn.client.cli.RMAdminCLI ;;

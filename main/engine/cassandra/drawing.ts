@@ -1,0 +1,18 @@
+import type { Drawing } from "../../../contract/topology";
+import type { CassandraSnapshot, Node } from "./snapshot";
+
+/** By data centre. A node that tells nothing stands where the others have it in the ring. */
+export function cassandraDrawing({ nodes, ring }: CassandraSnapshot): Drawing {
+  const inRing = new Map(ring?.nodes.map(({ address, dataCentre }) => [address, dataCentre]));
+  const centreOf = ({ local, address }: Node): string | undefined =>
+    local.kind === "value" ? local.value.dataCentre : inRing.get(address);
+  const centres = new Set(nodes.flatMap((node) => centreOf(node) ?? []));
+  return {
+    figures: ["cassandra/figure.rack", "cassandra/figure.load", "cassandra/figure.ringShare"],
+    parts: [...centres].sort().map((title) => ({
+      title,
+      members: nodes.filter((node) => centreOf(node) === title).map(({ member }) => member),
+      links: [],
+    })),
+  };
+}

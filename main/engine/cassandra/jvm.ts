@@ -1,0 +1,87 @@
+import { sentence } from "../../../contract/sentence";
+import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
+import type { CassandraSite } from "./settings";
+
+/** What no table tells (4.1, 5.0), and JMX does. */
+export interface Jvm {
+  readonly uptimeMs: number;
+  /** In use now, garbage included; 0 to 1. */
+  readonly heapShare: number;
+  /** What its last collection left in the old generation; null before the first, and where the collector has no such generation. */
+  readonly keptShare: number | null;
+  /** For so long garbage collection has stopped it since it started. */
+  readonly pausedMs: number;
+  /** `pending tasks` of `nodetool compactionstats`. */
+  readonly pendingCompactions: number;
+}
+
+const beans = {
+  "java.lang:type=Runtime": ["Uptime"],
+  "java.lang:type=GarbageCollector,*": ["CollectionTime"],
+  "java.lang:type=Memory": ["HeapMemoryUsage"],
+  "java.lang:type=MemoryPool,name=*d Gen*": ["Usage", "CollectionUsage"],
+  "org.apache.cassandra.metrics:type=Compaction,name=PendingTasks": ["Value"],
+};
+
+export function jvmProbe({ member, settings: { jmxPort } }: CassandraSite): Probe<Jvm> {
+  return {
+    ask: { kind: "jmx", service: "Cassandra JMX", target: { kind: "tcp", host: "127.0.0.1", port: jmxPort }, beans },
+    parse: (text) => parseJvm(text, member),
+    maxBytes: 1 << 17,
+    everyMs: 30_000,
+    asked: "in-cycles",
+  };
+}
+
+/**
+ * ```
+ * {"beans":[{"name":"java.lang:name=Copy,type=GarbageCollector","CollectionTime":412},
+ *   {"name":"java.lang:type=Memory","HeapMemoryUsage":{"committed":98762752,"init":67108864,"max":259522560,"used":71203312}}, …]}
+ * ```
+ * The old generation is called `Tenured Gen`, `G1 Old Gen` or the like.
+ */
+function parseJvm(text: string, member: string): Jvm {
+  const what = "what the JVM tells of itself";
+  const answer = parseJsonObject(what, text);
+  if (answer.has("error"))
+    throw new NotThere(sentence("cassandra/jmx-refused", { member, problem: answer.text("error") }));
+  const all = (attribute: string): readonly JsonObject[] => answer.objects("beans").filter((one) => one.has(attribute));
+  const [[runtime], [memory], [compaction], [old]] = [
+    all("Uptime"),
+    all("HeapMemoryUsage"),
+    all("Value"),
+    all("Usage"),
+  ];
+  // The cycles of ZGC and Shenandoah run beside the work; their pauses have a bean of their own.
+  const pauses = all("CollectionTime").filter((one) => !one.text("name").includes("Cycles"));
+  const heapShare = memory === undefined ? null : shareOf(memory, "HeapMemoryUsage");
+  if (runtime === undefined || compaction === undefined || heapShare === null || pauses.length === 0)
+    throw new ParseError(what, text);
+  return {
+    uptimeMs: runtime.count("Uptime"),
+    heapShare,
+    keptShare: old === undefined ? null : keptShareOf(old),
+    pausedMs: pauses.reduce((sum, one) => sum + one.count("CollectionTime"), 0),
+    pendingCompactions: compaction.count("Value"),
+  };
+}
+
+function shareOf(bean: JsonObject, attribute: string): number | null {
+  const usage = bean.objectOrNull(attribute);
+  return usage === null || usage.number("max") <= 0 ? null : usage.count("used") / usage.number("max");
+}
+
+/** G1 also frees old regions without counting it as their collection, so what is in use now may be less. */
+function keptShareOf(pool: JsonObject): number | null {
+  const [now, collected] = [shareOf(pool, "Usage"), shareOf(pool, "CollectionUsage")];
+  return now === null || collected === null || collected === 0 ? null : Math.min(now, collected);
+}
+
+/** The part of the time between two readings for which it stood still, by its own clock; null where they are not of one process. */
+export function pausedShare(before: Reading<Jvm> | undefined, now: Reading<Jvm>): number | null {
+  if (before?.kind !== "value" || now.kind !== "value") return null;
+  const [pausedMs, spanMs] = [now.value.pausedMs - before.value.pausedMs, now.value.uptimeMs - before.value.uptimeMs];
+  const isStartedSince = now.value.uptimeMs < now.evidence.takenAt - before.evidence.takenAt;
+  return isStartedSince || spanMs <= 0 || pausedMs < 0 ? null : Math.min(1, pausedMs / spanMs);
+}

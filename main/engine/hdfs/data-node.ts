@@ -1,0 +1,97 @@
+import { sentence } from "../../../contract/sentence";
+import { parseJsonObject } from "../../probe/parse/json";
+import { NotThere } from "../../probe/probe";
+import { parseBeans } from "../shared/hadoop/beans";
+
+export interface Volume {
+  readonly directory: string;
+  /** `DISK`, `SSD`, `ARCHIVE`: blocks are moved only among those of one kind. */
+  readonly kind: string;
+  readonly usedBytes: number;
+  readonly freeBytes: number;
+  readonly blocks: number;
+}
+
+/** The plan that its disk balancer was given last. */
+export interface DiskPlan {
+  /** Empty where it was given none. */
+  readonly id: string;
+  readonly isRunning: boolean;
+  readonly movedBytes: number;
+  readonly totalBytes: number;
+}
+
+/** A DataNode as it tells itself. */
+export interface DataNodeView {
+  readonly clusterId: string;
+  readonly version: string;
+  /** As the NameNodes list it, `n1:9866`. */
+  readonly name: string;
+  readonly transfers: number;
+  /** Lists of all its blocks that NameNodes have taken since it was started; without one they read none of them. */
+  readonly blockReports: number;
+  readonly failedVolumes: readonly string[];
+  readonly volumes: readonly Volume[];
+  /** Null where the disk balancer is switched off. */
+  readonly diskPlan: DiskPlan | null;
+  /** What each NameNode answers to its heartbeats. */
+  readonly nameNodes: readonly {
+    /** `n1:8020` */
+    readonly address: string;
+    readonly state: string;
+    /** Since its last answer. */
+    readonly silentMs: number;
+  }[];
+}
+
+export function parseDataNode(text: string): DataNodeView {
+  const what = "what the DataNode tells";
+  const { bean, beanLike } = parseBeans(what, text);
+  const [info, disks, activity] = [bean("DataNodeInfo"), beanLike("FSDatasetState-"), beanLike("DataNodeActivity-")];
+  if (info === null || disks === null) throw new NotThere(sentence("hdfs/not-registered"));
+  const volumes = parseJsonObject(what, info.text("VolumeInfo"));
+  const actors = parseJsonObject(what, `{"actors":${info.text("BPServiceActorInfo")}}`).objects("actors");
+  return {
+    clusterId: info.text("ClusterId"),
+    version: info.text("SoftwareVersion"),
+    name: `${info.text("DatanodeHostname")}:${info.text("DataPort")}`,
+    transfers: info.count("XceiverCount"),
+    blockReports: activity?.count("BlockReportsNumOps") ?? 0,
+    failedVolumes: disks.texts("FailedStorageLocations"),
+    volumes: volumes
+      .names()
+      .toSorted()
+      .map((directory) => ({
+        directory,
+        kind: volumes.object(directory).text("storageType"),
+        blocks: volumes.object(directory).count("numBlocks"),
+        usedBytes: volumes.object(directory).count("usedSpace"),
+        freeBytes: volumes.object(directory).count("freeSpace"),
+      })),
+    diskPlan: diskPlanIn(info.textOrNull("DiskBalancerStatus") ?? ""),
+    nameNodes: actors.map((actor) => ({
+      address: actor.text("NamenodeAddress"),
+      state: actor.textOrNull("NamenodeHaState") ?? "",
+      silentMs: actor.count("LastHeartbeatResponseTime") * 1000,
+    })),
+  };
+}
+
+/**
+ * ```
+ * {"currentState":[{"sourcePath":"/data/1/hdfs/", …,"workItem":{"bytesToCopy":33554432,"bytesCopied":2097152}}],"result":"PLAN_UNDER_PROGRESS","planID":"5f0…
+ * ```
+ */
+function diskPlanIn(text: string): DiskPlan | null {
+  if (text === "") return null;
+  const status = parseJsonObject("what the disk balancer tells", text);
+  const moves = status.objects("currentState").map((one) => one.object("workItem"));
+  // What is zero it leaves out.
+  const sum = (name: string): number => moves.reduce((total, one) => total + one.countOrZero(name), 0);
+  return {
+    id: status.text("planID"),
+    isRunning: status.text("result") === "PLAN_UNDER_PROGRESS",
+    movedBytes: sum("bytesCopied"),
+    totalBytes: sum("bytesToCopy"),
+  };
+}

@@ -1,0 +1,62 @@
+import { quote } from "../../ssh/quote";
+import { listOf } from "../shared/hadoop/configuration";
+import type { HdfsSite } from "./settings";
+
+/** Of a fencing command in `$line` the program alone stays. */
+const dropArguments = ` case $line in *"shell("*)
+  rest=\${line#*"shell("} inner=\${rest%%")</value>"*}; [ "$inner" != "$rest" ] || inner=\${rest%")"*}
+  case $inner in *" "*) line="\${line%%"shell("*}shell(\${inner%% *} ...\${rest#"$inner"}" ;; esac ;;
+ esac`;
+
+/** core-site.xml holds the keys of object stores and the passwords of directories: only the properties that are wanted leave the host. */
+const printWanted = ` while [ "$line" ]; do
+  if [ "$comment" ]; then case $line in *"-->"*) line=\${line#*"-->"} comment= ;; *) line= ;; esac
+  else block=$block\${line%%"<!--"*}; case $line in *"<!--"*) line=\${line#*"<!--"} comment=1 ;; *) line= ;; esac; fi
+ done
+ while case $block in *"</property>"*) ;; *) false ;; esac; do
+  one=\${block%%"</property>"*} block=\${block#*"</property>"}
+  case $one in *"<name>dfs.ha."*|*"<name>dfs.namenode.handler.count"*) printf '%s</property>\\n' "$one" ;; esac
+ done
+ block="$block
+"`;
+
+/** Where sshd may take keys from beside the account's own files. */
+const keySources = `for file in /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf; do
+ if [ -r "$file" ]; then while read -r word rest || [ "$word" ]; do
+  case $word in [Aa]uthorized[Kk]eys[Ff]ile) echo "source $rest" ;; [Aa]uthorized[Kk]eys[Cc]ommand) [ "$rest" = none ] || echo "source command" ;; esac
+ done <"$file"; elif [ -e "$file" ] || [ ! -r "\${file%/*}" -a -e "\${file%/*}" ]; then echo "source closed"; fi
+done`;
+
+/** Of each key neither its options nor its comment. */
+const authorizedKeys = (account: string): string => `while IFS=: read -r name _ _ _ _ home _; do
+ [ "$name" = ${quote([account])} ] && [ -x "$home" ] && { [ -x "$home/.ssh" ] || [ ! -e "$home/.ssh" ]; } || continue
+ echo "home seen"
+ for file in "$home/.ssh/authorized_keys" "$home/.ssh/authorized_keys2"; do
+  if [ -r "$file" ]; then while read -r line || [ "$line" ]; do
+   case $line in "#"*) ;; *[[:blank:]]AAAA*) line=\${line#*[[:blank:]]AAAA}; echo "authorized AAAA\${line%%[[:space:]]*}" ;; esac
+  done <"$file"; elif [ -e "$file" ]; then echo "source closed"; fi
+ done
+done </etc/passwd`;
+
+/** By the shell's builtins alone, and without opening a private key. */
+export function fencingScript({ configurationDirectory, fencingKeys, account }: HdfsSite["settings"]): string {
+  const core = quote([`${configurationDirectory}/core-site.xml`]);
+  const own = quote([`${configurationDirectory}/hdfs-site.xml`]);
+  return `for key in /etc/ssh/ssh_host_*_key.pub; do [ ! -e "$key" ] || echo "key $key"; done
+for key in ${quote(listOf(fencingKeys))}; do case $key in /*)
+ above=\${key%/*}; while [ "$above" ] && [ ! -e "$above" ]; do above=\${above%/*}; done
+ [ -e "$key" ] || [ ! -x "$above/" ] || echo "absent $key"
+ [ ! -r "$key.pub" ] || { read -r _ word _ <"$key.pub"; echo "public $key $word"; } ;;
+esac; done
+${keySources}
+${authorizedKeys(account)}
+block= comment=
+if [ -r ${core} ]; then while IFS= read -r line || [ "$line" ]; do
+${dropArguments}
+${printWanted}
+done <${core}; elif [ -e ${core} ]; then echo core closed; fi
+if [ -r ${own} ]; then while IFS= read -r line || [ "$line" ]; do
+${dropArguments}
+ printf '%s\\n' "$line"
+done <${own}; else echo closed; fi`;
+}

@@ -1,0 +1,25 @@
+import { balancersOf, diskPlanOf, leftToMoveBytes } from "../fullness";
+import { activeOf } from "../snapshot";
+import { each, type Rule } from "./rules";
+
+/** A balancer outlives the run that started it: these tell how far it is, whoever started it. */
+export const balancerRules: readonly Rule[] = [
+  {
+    code: "hdfs/BalancerRunning",
+    level: "watch",
+    find: (snapshot) => {
+      const [balancers, active] = [balancersOf(snapshot), activeOf(snapshot)];
+      const leftBytes = balancers.length === 0 ? null : leftToMoveBytes(snapshot);
+      if (leftBytes === null || active === null) return [];
+      return balancers.map(({ beside: { member, node, balancer } }) => ({
+        subject: { kind: "object", object: node, member },
+        facts: { node, leftBytes },
+        evidence: [balancer.evidence.id, active.answer.evidence.id],
+      }));
+    },
+  },
+  each("hdfs/DiskBalancerRunning", "watch", (daemon) => {
+    const plan = diskPlanOf(daemon);
+    return plan?.isRunning === true ? { facts: { movedBytes: plan.movedBytes, totalBytes: plan.totalBytes } } : null;
+  }),
+];

@@ -1,0 +1,34 @@
+import type { DaemonKind } from "./settings";
+import { controllerOf, journalCount, silentWatchMs, type HdfsSnapshot } from "./snapshot";
+
+/** NameNodes that DataNodes report to and that are not in the inventory, by their addresses. */
+export function strangeNameNodes({ nameNodes, dataNodes }: HdfsSnapshot, isActive: boolean): readonly string[] {
+  const told = dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodes : []));
+  const known = new Set(nameNodes.map(({ site }) => site.settings.name));
+  const others = new Set(told.map(({ address }) => address));
+  // As many as are known are the same ones, known by other names.
+  if (others.size <= nameNodes.length) return [];
+  return [...others].filter(
+    (address) =>
+      !known.has(address) &&
+      (!isActive ||
+        told.some((one) => one.address === address && one.state === "active" && one.silentMs < silentWatchMs)),
+  );
+}
+
+/** Daemons that the cluster's own configuration and members tell of and that are not in the inventory. */
+export function notFound(snapshot: HdfsSnapshot): readonly { readonly kind: DaemonKind; readonly name: string }[] {
+  const { nameNodes, journalNodes } = snapshot;
+  const journals = new Set(nameNodes.flatMap(({ site }) => site.settings.journalNodes.split(",")));
+  const known = new Set(["", ...journalNodes.map(({ site }) => site.settings.name)]);
+  const unknownJournals =
+    journalNodes.length < journalCount(snapshot) ? [...journals].filter((name) => !known.has(name)) : [];
+  const uncontrolled = nameNodes.filter(
+    (one) => one.fencing.kind === "value" && one.fencing.value.isAutomatic && controllerOf(snapshot, one) === null,
+  );
+  return [
+    ...strangeNameNodes(snapshot, false).map((name) => ({ kind: "namenode", name }) as const),
+    ...uncontrolled.map(({ node }) => ({ kind: "zkfc", name: node }) as const),
+    ...unknownJournals.map((name) => ({ kind: "journalnode", name }) as const),
+  ];
+}

@@ -1,0 +1,82 @@
+import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { RecoveryAction, Step } from "../../engine";
+import { toolObjections } from "../../shared/hadoop/command-line";
+import { listOf } from "../../shared/hadoop/configuration";
+import { keepDown } from "../../shared/keep-down";
+import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
+import { activeOf, hasNoImage, nameNodeIn, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { holds } from "./conditions";
+import { daemonSteps } from "./restart";
+
+/**
+ * `$1` the account, `$2` the configuration, `$3` the command line of HDFS, then the directories up to `--`, then what starts the NameNode. It is
+ * started only where the copy came to its end.
+ *
+ * Hadoop's check of the shared edits fails with "Invalid log manifest" at each JournalNode that was restarted since the last checkpoint, for the
+ * unfinished segment that it left. The NameNode reads finished segments alone, and does not start where one is missing.
+ */
+const copyAndStart = `account=$1 configuration=$2 tool=$3 now=$(date +%Y%m%d-%H%M%S); shift 3
+while [ "$1" != -- ]; do
+ [ -z "$(ls -A "$1" 2>/dev/null)" ] || mv -T "$1" "$1.kept-$now" || exit 1
+ install -d -m 700 -o "$account" "$1" || exit 1
+ shift
+done
+shift
+runuser -u "$account" -- env HADOOP_CONF_DIR="$configuration" "$tool" namenode -bootstrapStandby -nonInteractive -skipSharedEditsCheck 2>&1 || exit 1
+exec "$@"`;
+
+/** Sets a stopped NameNode up anew from the active one, as after the loss of its disk. Data that it has are kept aside. */
+export const bootstrapStandby: RecoveryAction<HdfsSnapshot> = {
+  action: "hdfs/bootstrap-standby",
+  risk: "R2",
+  answers: ["hdfs/NoImage"],
+  verifyWithinMs: 120_000,
+
+  // The names of all files are copied from it: without it the old ones may be the last.
+  objections: (snapshot) => (activeOf(snapshot) === null ? [sentence("hdfs/no-one-active")] : []),
+  targets: (snapshot) =>
+    snapshot.nameNodes
+      .filter(({ standing }) => standing.kind === "stopped")
+      .map((one) => ({ target: one.member, objections: objectionsTo(one) })),
+
+  plan: (snapshot, target) => {
+    const [active, nameNode] = [activeOf(snapshot), nameNodeIn(snapshot, target)];
+    if (active === null || nameNode === null) return nothingToDo;
+    const step = copyStep(nameNode, active);
+    return {
+      steps: [...keepDown("hdfs", nameNode).steps, step],
+      warnings: hasNoImage(nameNode) ? [] : [sentence("hdfs/warning.has-image", { member: target })],
+      assumptions: layout("hdfs", snapshot.nameNodes),
+      goal: step.postconditions,
+    };
+  },
+};
+
+function objectionsTo(nameNode: NameNode): readonly Sentence[] {
+  const { member, site } = nameNode;
+  const { nameDirectories, configurationDirectory } = site.settings;
+  return [
+    ...controlObjections("hdfs", nameNode),
+    ...toolObjections("hdfs", site),
+    ...(nameDirectories === "" || configurationDirectory === ""
+      ? [sentence("hdfs/no-name-directories", { member })]
+      : []),
+  ];
+}
+
+function copyStep(nameNode: NameNode, active: NameNode): Step {
+  const { member, site } = nameNode;
+  const { account, configurationDirectory, tool, nameDirectories } = site.settings;
+  const start = daemonSteps.start(nameNode, [holds.standby(member)]);
+  if (start.effect.kind !== "run") return start;
+  const { argv, runAs } = start.effect.command;
+  const started = runAs === "root" || runAs === undefined ? argv : ["runuser", "-u", runAs, "--", ...argv];
+  const words = [account, configurationDirectory, tool, ...listOf(nameDirectories), "--", ...started];
+  return {
+    ...start,
+    title: sentence("hdfs/step.bootstrap", { member, active: active.member }),
+    effect: { kind: "run", command: { argv: ["/bin/sh", "-c", copyAndStart, "sh", ...words], runAs: "root" } },
+    preconditions: [holds.stopped(member), holds.active(active.member)],
+    undo: { kind: "none", reason: sentence("hdfs/no-undo.bootstrapped", { member }) },
+  };
+}

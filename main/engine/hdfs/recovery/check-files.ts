@@ -1,0 +1,67 @@
+import { sentence } from "../../../../contract/sentence";
+import type { RecoveryAction, Step } from "../../engine";
+import { byTool, toolObjections } from "../../shared/hadoop/command-line";
+import { nothingToDo } from "../../shared/member-process";
+import { activeOf, fileSystemOf, type HdfsSnapshot } from "../snapshot";
+import { holds } from "./conditions";
+
+/** No other recovery of this cluster runs meanwhile. */
+const mostMs = 5 * 60_000;
+const mostLines = 100;
+/** The walk goes on in the NameNode when its client has given up. */
+const mostFiles = 5_000_000;
+
+/** fsck ends with 1 both where it finds a missing block and where it fails: its last line tells that it came to its end. */
+const firstLinesAndSums = `timeout ${mostMs / 1_000} "$0" "$@" 2>&1 | awk '
+/^\\.*$/ { next }
+/Status: / { sums = 1 }
+sums || ++lines <= ${mostLines} { print }
+/^The filesystem under path .* is / { whole = 1 }
+END { exit !whole }'`;
+
+/**
+ * Names the files whose blocks are missing, corrupt, under-replicated or mis-placed. No bean has the last two, and fsck walks the whole
+ * namespace for them: so it runs when a person asks, and in no cycle.
+ */
+export const checkFiles: RecoveryAction<HdfsSnapshot> = {
+  action: "hdfs/check-files",
+  risk: "R0",
+  answers: [
+    "hdfs/BlocksMissing",
+    "hdfs/BlocksCorrupt",
+    "hdfs/LastReplicas",
+    "hdfs/BlocksUnderReplicated",
+    "hdfs/BlocksMisplaced",
+  ],
+  verifyWithinMs: 30_000,
+
+  objections: (snapshot) => {
+    const active = activeOf(snapshot);
+    const files = fileSystemOf(snapshot)?.files ?? 0;
+    if (files > mostFiles) return [sentence("hdfs/too-many-files", { files })];
+    return active === null ? [sentence("hdfs/no-one-active")] : toolObjections("hdfs", active.site);
+  },
+  targets: () => [{ target: "/", objections: [] }],
+
+  plan: (snapshot, target) => {
+    const active = activeOf(snapshot);
+    if (active === null) return nothingToDo;
+    const answers = [holds.runs(active.member)];
+    const step: Step = {
+      title: sentence("hdfs/check-files.on", { target }),
+      node: active.node,
+      effect: byTool(active.site, ["fsck", target], firstLinesAndSums),
+      changes: false,
+      deadlineMs: mostMs + 30_000,
+      preconditions: answers,
+      postconditions: [],
+      undo: { kind: "needless", reason: sentence("hdfs/no-undo.looked") },
+    };
+    return {
+      steps: [step],
+      warnings: [sentence("hdfs/warning.fsck", { mostMs, mostLines })],
+      assumptions: answers,
+      goal: answers,
+    };
+  },
+};

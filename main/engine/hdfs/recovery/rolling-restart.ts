@@ -1,0 +1,88 @@
+import { sentence } from "../../../../contract/sentence";
+import type { RecoveryAction } from "../../engine";
+import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
+import { leadersTurn, oneAfterTheOther, turnOf, turnsBy, type Turn } from "../../shared/one-after-the-other";
+import { activeOf, controllerOf, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { checks, holds } from "./conditions";
+import { failover } from "./failover";
+import { daemonSteps, restartDaemon } from "./restart";
+
+/** The only target there is: all DataNodes. */
+const everyone = "all";
+
+/**
+ * Restarts every DataNode, one after the other, as after a change of their configuration. The next one is stopped only when the NameNodes have
+ * the list of blocks of the one before, and every block has all its replicas.
+ */
+export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
+  action: "hdfs/restart-datanodes",
+  risk: "R2",
+  answers: [],
+  verifyWithinMs: 120_000,
+
+  objections: (snapshot) => {
+    const { dataNodes } = snapshot;
+    if (activeOf(snapshot) === null) return [sentence("hdfs/no-one-active")];
+    const reasons = [
+      checks.blocksWhole(snapshot),
+      ...dataNodes.map(({ member }) => checks.runs(snapshot, { member }) ?? checks.reported(snapshot, { member })),
+    ];
+    return [...reasons.filter((one) => one !== null), ...dataNodes.flatMap((one) => controlObjections("hdfs", one))];
+  },
+  targets: () => [{ target: everyone, objections: [] }],
+
+  plan: (snapshot) => {
+    const steps = snapshot.dataNodes.flatMap((one) =>
+      turnOf(
+        one.member,
+        daemonSteps.restart(
+          one,
+          [holds.blocksWhole()],
+          [holds.runs(one.member), holds.heard(one.member), holds.reported(one.member), holds.blocksWhole()],
+        ),
+      ),
+    );
+    return {
+      steps,
+      warnings: [sentence("hdfs/warning.one-replica")],
+      assumptions: layout("hdfs", snapshot.nameNodes),
+      goal: [holds.blocksWhole(), ...snapshot.dataNodes.map(({ member }) => holds.reported(member))],
+    };
+  },
+};
+
+/** Restarts every daemon. The active NameNode hands over and goes last, with its failover controller. */
+export const rollingRestart = oneAfterTheOther<HdfsSnapshot>({
+  action: "hdfs/rolling-restart",
+  between: { holds: holds.allWell, check: checks.allWell },
+  turns: (snapshot) => {
+    const active = activeOf(snapshot);
+    if (active === null) return [];
+    const standbys = snapshot.nameNodes.filter((one) => one !== active);
+    const last = standbysTurn(snapshot, active);
+    return [
+      ...turnsBy(restartDaemon, snapshot, snapshot.journalNodes),
+      ...standbys.map((one) => standbysTurn(snapshot, one)),
+      ...turnsBy(restartDaemon, snapshot, snapshot.dataNodes),
+      leadersTurn(active.member, turnsBy(failover, snapshot, standbys), last.objections, ({ steps }) => [
+        ...steps,
+        ...last.plan().steps,
+      ]),
+    ];
+  },
+});
+
+/** With its failover controller in one turn: that of an active NameNode must not be left over for a run that goes on later. */
+function standbysTurn(snapshot: HdfsSnapshot, nameNode: NameNode): Turn {
+  const { member } = nameNode;
+  const both = [nameNode, controllerOf(snapshot, nameNode)].filter((one) => one !== null);
+  return {
+    member,
+    objections: both.flatMap((one) => controlObjections("hdfs", one)),
+    plan: () => ({
+      ...nothingToDo,
+      steps: both.flatMap((one) => daemonSteps.restart(one, [holds.standby(member)], [holds.runs(one.member)])),
+      warnings: [sentence("hdfs/warning.no-standby", { member })],
+    }),
+  };
+}

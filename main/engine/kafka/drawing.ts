@@ -1,0 +1,34 @@
+import type { Drawing, Link } from "../../../contract/topology";
+import { known } from "../shared/figure-of";
+import { controllersOf, kafkaVoting, type KafkaSnapshot } from "./snapshot";
+
+/** Who votes, behind the one that leads, and who holds partitions; a server that does both stands with the first. */
+export function kafkaDrawing(snapshot: KafkaSnapshot): Drawing {
+  const controllers = controllersOf(snapshot).map(({ member }) => member);
+  const brokers = snapshot.servers.map(({ member }) => member).filter((member) => !controllers.includes(member));
+  return {
+    figures: ["kafka/figure.leaders", "kafka/figure.replicas"],
+    parts: [
+      { title: "kafka/drawn.controllers", members: controllers, links: quorumLinks(snapshot) },
+      { title: "kafka/drawn.brokers", members: brokers, links: [] },
+    ],
+  };
+}
+
+function quorumLinks(snapshot: KafkaSnapshot): Link[] {
+  const controllers = controllersOf(snapshot);
+  const leader = controllers.find(({ nodeId }) => nodeId === snapshot.quorum?.leader);
+  if (leader === undefined) return [];
+  const close = new Set(kafkaVoting.inSync(snapshot).map(({ member }) => member));
+  return controllers
+    .filter((one) => one !== leader)
+    .map(({ member, nodeId, standing }) => {
+      const behindMs = snapshot.quorum?.voters.find(({ id }) => id === nodeId)?.behindMs ?? null;
+      return {
+        from: leader.member,
+        to: member,
+        state: standing.kind === "stopped" ? "cut" : close.has(member) ? "flows" : "unknown",
+        lag: behindMs === null ? null : known(behindMs, "duration", leader.quorum.evidence.id),
+      };
+    });
+}

@@ -1,0 +1,60 @@
+import type { FindingCode } from "../../../../contract/health";
+import type { Detection, HealthRule } from "../../engine";
+import { whereAnswersDiffer } from "../../shared/member-rule";
+import { nameOf, usesZooKeeper, type KafkaSnapshot } from "../snapshot";
+import { firstOf } from "../told";
+
+type Rule = HealthRule<KafkaSnapshot>;
+
+/** How the cluster is set up, where that will matter one day. */
+export const setupRules: readonly Rule[] = [
+  ofCluster("kafka/UncleanElectionAllowed", ({ layout }) => {
+    const configs = layout?.from.configs;
+    if (configs?.kind !== "value" || configs.value.unclean.length === 0) return null;
+    const { unclean } = configs.value;
+    return { facts: { count: unclean.length, topics: firstOf(unclean.toSorted()) }, evidence: [configs.evidence.id] };
+  }),
+  ofCluster("kafka/RackMissing", (snapshot) => {
+    const { layout } = snapshot;
+    const without = (layout?.brokers ?? []).filter(({ rack }) => rack === null);
+    if (layout === null || without.length === 0 || without.length === layout.brokers.length) return null;
+    const members = firstOf(without.map(({ id }) => nameOf(snapshot, id)));
+    return { facts: { members }, evidence: [layout.from.layout.evidence.id] };
+  }),
+  whereAnswersDiffer("kafka/VersionsDiffer", "watch", (snapshot) =>
+    versionsIn(snapshot).map(({ member, release, evidence }) => ({ member, says: release, evidence })),
+  ),
+  ofCluster("kafka/UpgradeNotFinalized", (snapshot) => {
+    const told = versionsIn(snapshot);
+    const [first] = told;
+    // One that does not tell may be the one that is not upgraded yet.
+    if (first === undefined || told.length < snapshot.servers.length) return null;
+    const { release, finalized } = first;
+    if (finalized === null || finalized === release) return null;
+    if (told.some((one) => one.release !== release || one.finalized !== finalized)) return null;
+    return { facts: { release, finalized }, evidence: told.map(({ evidence }) => evidence) };
+  }),
+  ofCluster("kafka/RunsWithZooKeeper", (snapshot) =>
+    usesZooKeeper(snapshot) ? { facts: {}, evidence: snapshot.servers.map(({ served }) => served.evidence.id) } : null,
+  ),
+];
+
+function ofCluster(
+  code: FindingCode,
+  see: (snapshot: KafkaSnapshot) => Pick<Detection, "facts" | "evidence"> | null,
+): Rule {
+  return {
+    code,
+    level: "watch",
+    find: (snapshot) => {
+      const seen = see(snapshot);
+      return seen === null ? [] : [{ subject: { kind: "cluster" }, ...seen }];
+    },
+  };
+}
+
+function versionsIn({ servers }: KafkaSnapshot) {
+  return servers.flatMap(({ member, versions }) =>
+    versions.kind === "value" ? [{ member, ...versions.value, evidence: versions.evidence.id }] : [],
+  );
+}

@@ -1,0 +1,47 @@
+import { sentence } from "../../../contract/sentence";
+import { NotThere, ParseError } from "../../probe/probe";
+import { quote } from "../../ssh/quote";
+import { answered, nameOfPartition } from "./answers";
+import type { Offsets } from "./group-answers";
+
+/** By partition without a leader, the brokers that Kafka would elect when one of them is back. */
+export type Eligible = ReadonlyMap<string, readonly number[]>;
+
+/** `DescribeTopicPartitions`: `{"topics":[{"name":"drafts","partitions":[{"isrNodes":[],"eligibleLeaderReplicas":[1],"lastKnownElr":[1]}]}]}` */
+export function parseEligible(text: string): Eligible {
+  return new Map(
+    answered("who may lead the offline partitions", text)
+      .objects("topics")
+      .flatMap((topic) =>
+        topic.objects("partitions").map((partition) => {
+          const name = nameOfPartition({ topic: topic.text("name"), index: partition.count("partitionIndex") });
+          const ids = [...partition.numbers("isrNodes"), ...partition.numbers("eligibleLeaderReplicas")];
+          // The last leader counts only where nobody is eligible: it may have lost what it had not flushed.
+          return [name, ids.length > 0 ? ids : partition.numbers("lastKnownElr")] as const;
+        }),
+      ),
+  );
+}
+
+/** Builtins only. A broker writes down every five seconds up to where each of its partitions is acknowledged. */
+export function checkpointScript(directories: readonly string[]): string {
+  const files = directories.map((one) => quote([`${one}/replication-offset-checkpoint`]));
+  return `for f in ${files.join(" ")}; do
+ [ -r "$f" ] && while read -r topic index offset; do [ "$offset" ] && echo "$topic-$index $offset"; done <"$f"
+done 2>/dev/null; :`;
+}
+
+/** `drafts-0 10` */
+export function parseCheckpoint(text: string): Offsets {
+  if (text.trim() === "") throw new NotThere(sentence("probe/not-told"));
+  return new Map(
+    text
+      .trim()
+      .split("\n")
+      .map((line) => {
+        const [, partition, offset] = /^(\S+-\d+) (\d+)$/.exec(line) ?? [];
+        if (partition === undefined) throw new ParseError("up to where the partitions were acknowledged", line);
+        return [partition, Number(offset)];
+      }),
+  );
+}

@@ -1,0 +1,60 @@
+import { sentence } from "../../../contract/sentence";
+import { NotThere, ParseError, type Probe } from "../../probe/probe";
+import { logDirectoriesOf, type KafkaSite } from "./settings";
+
+/** One log directory as it lies on its host, which a broker that has given it up does not tell. */
+export interface DirectoryOnDisk {
+  readonly path: string;
+  /** `closed`: Kafka's own account may not look into it or write there. `formatted`: whose it is stands in it, in `meta.properties`. */
+  readonly holds: "closed" | "nothing" | "lost+found" | "files" | "formatted";
+  /** Empty where it is not formatted. */
+  readonly clusterId: string;
+  readonly nodeId: string;
+  /** Where `/etc/fstab` wants a disk that is not mounted now: what lies there is not what the broker had. */
+  readonly missingMount: string | null;
+}
+
+/** As Kafka's own account, and starts processes: so only a recovery asks. */
+const onDiskScript = `
+for d do
+ holds=closed cluster= node=
+ if [ -d "$d" ] && [ -w "$d" ] && inside=$(ls -A "$d"); then
+  # A broker's lock lies there as long as the directory does.
+  case $inside in ''|.lock) holds=nothing ;; *) holds=files ;; esac
+  cluster=$(sed -n 's/^cluster\\.id=//p' "$d/meta.properties") node=$(sed -n 's/^\\(node\\|broker\\)\\.id=//p' "$d/meta.properties")
+  [ "$cluster" ] && [ "$node" ] && holds=formatted
+  [ -d "$d/lost+found" ] && holds=lost+found
+ fi
+ mount=$(D=$(readlink -m "$d" | sed 's/ /\\\\040/g') awk '
+  FNR == NR { mounted[$2]; next }
+  { sub("/$", "", $2) }
+  $1 !~ /^#/ && $2 ~ /^\\// && index(ENVIRON["D"] "/", $2 "/") == 1 && !($2 in mounted) { print $2; exit }' /proc/self/mounts /etc/fstab)
+ printf 'directory %s cluster=%s node=%s mount=%s %s\\n' "$holds" "$cluster" "$node" "$mount" "$d"
+done`.trim();
+
+export function onDiskProbe(site: KafkaSite): Probe<readonly DirectoryOnDisk[]> {
+  const { account } = site.settings;
+  const paths = logDirectoriesOf(site);
+  return {
+    ask: { kind: "run", command: { argv: ["/bin/sh", "-c", onDiskScript, "sh", ...paths], runAs: account } },
+    parse: parseOnDisk,
+    asked: "for-recoveries",
+  };
+}
+
+/** `directory formatted cluster=ZXZlbmtlZWwta2Fma2EtMQ node=3 mount= /var/lib/kafka/a` */
+export function parseOnDisk(text: string): readonly DirectoryOnDisk[] {
+  // The login may not run it as that account.
+  if (text.trim() === "") throw new NotThere(sentence("kafka/disk-unread"));
+  return text
+    .trim()
+    .split("\n")
+    .map((line) => {
+      const found =
+        /^directory (closed|nothing|lost\+found|files|formatted) cluster=(\S*) node=(\d*) mount=(\S*) (.+)$/.exec(line);
+      if (found === null) throw new ParseError("the log directories on the disk", line);
+      const [, holds, clusterId = "", nodeId = "", mount = "", path = ""] = found;
+      const missingMount = mount === "" ? null : mount.replaceAll("\\040", " ");
+      return { path, holds: holds as DirectoryOnDisk["holds"], clusterId, nodeId, missingMount };
+    });
+}

@@ -1,0 +1,28 @@
+import { sentence } from "../../../../contract/sentence";
+import type { RecoveryAction } from "../../engine";
+import { keepDown } from "../../shared/keep-down";
+import { hungPid, layout, nothingToDo } from "../../shared/member-process";
+import { heldBy, serverIn, type KafkaSnapshot } from "../snapshot";
+import { checks } from "./judges";
+
+/** Ends a server that hangs and leaves it stopped, as where its disk is dying: clients that wait for it give it up at once. */
+export const endHungServer: RecoveryAction<KafkaSnapshot> = {
+  action: "kafka/end-hung-server",
+  risk: "R2",
+  answers: ["kafka/ServerHung"],
+  verifyWithinMs: 60_000,
+
+  objections: ({ servers }) => (servers.some((one) => hungPid(one) !== null) ? [] : [sentence("kafka/none-hangs")]),
+  targets: ({ servers }) =>
+    servers.filter((one) => hungPid(one) !== null).map(({ member }) => ({ target: member, objections: [] })),
+
+  plan: (snapshot, target) => {
+    const server = serverIn(snapshot, target);
+    if (server === null) return nothingToDo;
+    const { warnings, ...kept } = keepDown("kafka", server);
+    const isNeeded =
+      heldBy(snapshot, server.nodeId).dependent > 0 || checks.majorityWithout(snapshot, { member: target }) !== null;
+    const needed = isNeeded ? [sentence("kafka/warning.is-needed", { member: target })] : [];
+    return { ...kept, warnings: [...needed, ...warnings], assumptions: layout("kafka", [server]) };
+  },
+};

@@ -1,0 +1,46 @@
+import { sentence } from "../../../contract/sentence";
+import type { IfGone } from "../../../contract/tolerance";
+import { lossOf } from "../shared/succession";
+import { failover } from "./recovery/failover";
+import { serverIn } from "./recovery/judges";
+import { receivedBytes, solePrimary, upstreamOf, type Server, type ServersSnapshot } from "./snapshot";
+
+/** What the failover behind the button would say if the primary had just died, and the `ended` servers with it. */
+export function failoverForetold(
+  snapshot: ServersSnapshot,
+  primary: Server,
+  ended: ReadonlySet<string>,
+): Omit<IfGone, "member"> {
+  const then = without(snapshot, new Set([primary.member, ...ended]));
+  const [objections, targets] = [failover.objections(then), failover.targets(then)];
+  const heir = serverIn(snapshot, targets.find((one) => one.objections.length === 0)?.target ?? "");
+  if (heir === null || objections.length > 0) {
+    const notes = objections.length > 0 ? [...objections] : targets.flatMap((one) => one.objections.slice(0, 1));
+    return { level: "watch", outcome: sentence("postgresql/gone.refused"), notes };
+  }
+  // What it has received is not lost, replayed or not.
+  const [written, received] = [solePrimary(snapshot)?.standing.state.writeBytes ?? null, receivedBytes(heir)];
+  const isRisky = failover.plan(then, heir.member).risk === "R3";
+  return {
+    level: "watch",
+    outcome: sentence("postgresql/gone.by-hand", { heir: heir.member }),
+    action: failover.action,
+    notes: [
+      lossOf("postgresql", [written === null || received === null ? null : written - received]),
+      ...(isRisky ? [sentence("postgresql/gone.risky")] : []),
+    ],
+  };
+}
+
+/** Their processes are gone, and who received from them receives no more. */
+function without(snapshot: ServersSnapshot, gone: ReadonlySet<string>): ServersSnapshot {
+  const servers = snapshot.servers.map((server): Server => {
+    const { standing, member } = server;
+    if (gone.has(member)) return { ...server, standing: { kind: "stopped" } };
+    if (standing.kind !== "standby") return server;
+    const source = upstreamOf(standing.state, snapshot.servers);
+    if (source !== null && !gone.has(source.member)) return server;
+    return { ...server, standing: { ...standing, state: { ...standing.state, receiver: null } } };
+  });
+  return { ...snapshot, servers };
+}

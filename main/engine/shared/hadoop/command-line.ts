@@ -1,0 +1,87 @@
+import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { HadoopCall } from "../../../probe/probe";
+import type { Effect, Operation, RecoveryAction, Step } from "../../engine";
+import type { HadoopEngine } from "./messages";
+
+/** A daemon beside which `hdfs` or `yarn` is run, as its account and with its configuration. */
+export interface ToolSite {
+  readonly member: string;
+  readonly node: string;
+  readonly settings: {
+    readonly tool: string;
+    readonly account: string;
+    readonly configurationDirectory: string;
+    readonly kerberos: boolean;
+  };
+}
+
+export function toolObjections(engine: HadoopEngine, { member, settings }: ToolSite): readonly Sentence[] {
+  return settings.tool === "" ? [sentence(`${engine}/no-tool`, { member })] : [];
+}
+
+/** With a script, that has the tool as `$0` and the words behind it. */
+export function byTool({ settings }: ToolSite, words: readonly string[], script?: string): Effect {
+  const { tool, account, configurationDirectory } = settings;
+  const shell = script === undefined ? [] : ["/bin/sh", "-c", script];
+  const argv = ["env", `HADOOP_CONF_DIR=${configurationDirectory}`, ...shell, tool, ...words] as const;
+  return { kind: "run", command: { argv, runAs: account } };
+}
+
+/** What only the command line can do with Kerberos; else the call, which starts no JVM. */
+export function callOrTool(site: ToolSite, call: HadoopCall, words: readonly string[]): Effect {
+  return site.settings.kerberos ? byTool(site, words) : call;
+}
+
+/** A JVM starts, and asks for a ticket of the service. */
+const ticketMs = 120_000;
+
+/**
+ * With Kerberos a plan says whose ticket it uses, and begins by trying it on each such host: one that is missing must not show between two
+ * steps. `trial` has the words of a question that changes nothing and is answered only with a ticket.
+ */
+export function withTickets<S, T extends ToolSite>(
+  engine: HadoopEngine,
+  sitesOf: (snapshot: S) => readonly T[],
+  trial: (site: T) => readonly string[],
+): (recovery: RecoveryAction<S>) => RecoveryAction<S> {
+  const tried = (site: T): Step => ({
+    title: sentence(`${engine}/step.ticket`, { account: site.settings.account, node: site.node }),
+    node: site.node,
+    effect: byTool(site, trial(site)),
+    changes: false,
+    deadlineMs: ticketMs,
+    preconditions: [],
+    postconditions: [],
+    undo: { kind: "needless", reason: sentence(`${engine}/no-undo.looked`) },
+  });
+  return (recovery) => ({
+    ...recovery,
+    plan: (snapshot, target) => {
+      const plan = recovery.plan(snapshot, target);
+      const used = sitesOf(snapshot).filter(
+        (site) => site.settings.kerberos && plan.steps.some((step) => usesTool(step, site)),
+      );
+      const sites = used.filter((site) => used.find(({ node }) => node === site.node) === site);
+      if (sites.length === 0) return plan;
+      const whose = sites.map(({ node, settings: { account } }) =>
+        sentence(`${engine}/warning.ticket`, { account, node }),
+      );
+      return {
+        ...plan,
+        steps: [...sites.map(tried), ...plan.steps],
+        warnings: [...whose, ...plan.warnings],
+        objections: [...(plan.objections ?? []), ...sites.flatMap((site) => toolObjections(engine, site))],
+      };
+    },
+  });
+}
+
+function usesTool({ node, effect }: Operation, site: ToolSite): boolean {
+  return (
+    node === site.node &&
+    effect.kind === "run" &&
+    effect.command.runAs === site.settings.account &&
+    effect.command.argv[0] === "env" &&
+    effect.command.argv.includes(site.settings.tool)
+  );
+}

@@ -1,0 +1,47 @@
+import { sentence } from "../../../../contract/sentence";
+import { NotThere, ParseError, type Probe } from "../../../probe/probe";
+import { parseAddresses } from "../host-addresses";
+import type { HadoopEngine } from "./messages";
+
+/** The shell reads them one by one. */
+const mostLines = 8_000;
+
+/**
+ * The addresses that programs of a host are connected to at this port, by its own table of connections: so it shows what a daemon tells nobody.
+ * Builtins only.
+ */
+export function connectionsProbe(engine: HadoopEngine, port: number): Probe<readonly string[]> {
+  const wanted = port.toString(16).toUpperCase().padStart(4, "0");
+  const script = `count=0; for table in /proc/net/tcp /proc/net/tcp6; do
+ [ ! -r "$table" ] || while [ "$count" -lt ${mostLines} ] && read -r _ _ to state _; do count=$((count + 1))
+  case $to:$state in *:${wanted}:01) echo "to \${to%:*}" ;; esac
+ done <"$table"; done; echo "read $count"`;
+  return { ask: { kind: "read", script }, parse: (text) => parseConnections(engine, text), everyMs: 5_000 };
+}
+
+/**
+ * Addresses stand as the processor keeps them, four bytes at a time; one of version 4 may stand within one of version 6.
+ * ```
+ * to 0000000000000000FFFF0000850512C6
+ * read 41
+ * ```
+ */
+function parseConnections(engine: HadoopEngine, text: string): readonly string[] {
+  const lines = /^read (\d+)$/m.exec(text)?.[1];
+  if (lines === undefined) throw new ParseError("what the host is connected to", text);
+  const found = new Set([...text.matchAll(/^to ([0-9A-F]+)$/gm)].map(([, hex = ""]) => addressOf(hex)));
+  // Every table begins with a heading. What was found counts all the same; that there is none shows only in the whole of it.
+  const isWhole = Number(lines) > 0 && Number(lines) < mostLines;
+  if (found.size === 0 && !isWhole) throw new NotThere(sentence(`${engine}/connections-unread`));
+  return [...found];
+}
+
+function addressOf(hex: string): string {
+  const bytes = (hex.match(/.{8}/g) ?? []).flatMap((word) => (word.match(/../g) ?? []).toReversed());
+  const isVersion4 = bytes.length === 4 || bytes.slice(0, 12).join("") === "00000000000000000000FFFF";
+  if (!isVersion4) return parseAddresses(`address ${bytes.join("").toLowerCase()}`)[0] ?? "::1";
+  return bytes
+    .slice(-4)
+    .map((byte) => Number.parseInt(byte, 16))
+    .join(".");
+}

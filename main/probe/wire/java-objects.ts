@@ -1,0 +1,156 @@
+/**
+ * Java's serialised objects as plain data (Object Serialization Specification, chapter 6). No class is loaded and nothing is run. Nothing tells how
+ * long one is but reading it, so the reader says where its bytes end too soon.
+ */
+export type JavaValue = null | string | number | Buffer | JavaValue[] | JavaObject;
+
+export class JavaObject {
+  readonly fields = new Map<string, JavaValue>();
+  /** What its classes wrote by themselves, such as the entries of a collection; bare bytes are a Buffer. */
+  readonly written: JavaValue[] = [];
+  constructor(readonly className: string) {}
+}
+
+class JavaClass extends JavaObject {
+  readonly declared: { readonly type: string; readonly name: string }[] = [];
+  writesMore = false;
+  /** The topmost first. */
+  ancestors: readonly JavaClass[] = [];
+}
+
+/** More bytes have to arrive. */
+export class CutShort extends Error {}
+
+export const tags = {
+  null: 0x70,
+  reference: 0x71,
+  class: 0x72,
+  object: 0x73,
+  text: 0x74,
+  array: 0x75,
+  bytes: 0x77,
+  end: 0x78,
+} as const;
+
+const firstHandle = 0x7e0000;
+const mostAncestors = 32;
+
+/** For ASCII, where Java's UTF-8 is everybody's. */
+export function javaText(text: string): Buffer {
+  return Buffer.concat([Buffer.from([text.length >> 8, text.length & 0xff]), Buffer.from(text, "latin1")]);
+}
+
+export class JavaReader {
+  private readonly handles: JavaValue[] = [];
+  private at = 0;
+  constructor(private readonly all: Buffer) {}
+
+  bytes(count: number): Buffer {
+    if (this.at + count > this.all.length) throw new CutShort("it ends too soon");
+    return this.all.subarray(this.at, (this.at += count));
+  }
+
+  /** Throws at the first byte that is another, so that a stranger is not waited for. */
+  expect(wanted: readonly number[]): void {
+    if (wanted.some((byte) => this.bytes(1)[0] !== byte))
+      throw new Error(`it said ${JSON.stringify(this.all.toString("latin1", 0, 40))}`);
+  }
+
+  text(): string {
+    return this.bytes(this.bytes(2).readUInt16BE()).toString("utf8");
+  }
+
+  value(): JavaValue {
+    const tag = this.bytes(1).readUInt8();
+    switch (tag) {
+      case tags.null:
+        return null;
+      case tags.reference:
+        return this.referred();
+      case tags.class:
+        return this.newClass();
+      case tags.object:
+        return this.newObject();
+      case tags.text:
+        return this.kept(this.text());
+      case tags.array:
+        return this.newArray();
+      case tags.bytes:
+        return this.bytes(this.bytes(1).readUInt8());
+      default:
+        throw new Error(`a Java value of the kind 0x${tag.toString(16)}`);
+    }
+  }
+
+  private kept<T extends JavaValue>(value: T): T {
+    this.handles.push(value);
+    return value;
+  }
+
+  private referred(): JavaValue {
+    const found = this.handles[this.bytes(4).readUInt32BE() - firstHandle];
+    if (found === undefined) throw new Error("a reference to nothing");
+    return found;
+  }
+
+  private newClass(): JavaClass {
+    const made = this.kept(new JavaClass(this.text()));
+    // Eight bytes of its version, then its flags.
+    made.writesMore = (this.bytes(9).readUInt8(8) & 1) === 1;
+    for (let left = this.bytes(2).readUInt16BE(); left > 0; left -= 1) {
+      const type = this.bytes(1).toString("latin1");
+      made.declared.push({ type, name: this.text() });
+      if (type === "L" || type === "[") this.value();
+    }
+    this.readWritten(made);
+    const parent = this.value();
+    if (parent instanceof JavaClass) made.ancestors = [...parent.ancestors, parent];
+    if (made.ancestors.length > mostAncestors) throw new Error("a class with ancestors without end");
+    return made;
+  }
+
+  private classOf(): JavaClass {
+    const found = this.value();
+    if (!(found instanceof JavaClass)) throw new Error("an object without a class");
+    return found;
+  }
+
+  private newObject(): JavaObject {
+    const own = this.classOf();
+    const made = this.kept(new JavaObject(own.className));
+    for (const { declared, writesMore } of [...own.ancestors, own]) {
+      for (const { type, name } of declared) made.fields.set(name, this.field(type));
+      if (writesMore) this.readWritten(made);
+    }
+    return made;
+  }
+
+  private newArray(): JavaValue[] {
+    const type = this.classOf().className.charAt(1);
+    const made = this.kept<JavaValue[]>([]);
+    for (let left = this.bytes(4).readUInt32BE(); left > 0; left -= 1) made.push(this.field(type));
+    return made;
+  }
+
+  private readWritten({ written }: JavaObject): void {
+    while (this.all[this.at] !== tags.end) written.push(this.value());
+    this.at += 1;
+  }
+
+  private field(type: string): JavaValue {
+    switch (type) {
+      case "B":
+      case "Z":
+        return this.bytes(1).readInt8();
+      case "I":
+        return this.bytes(4).readInt32BE();
+      case "J":
+        return Number(this.bytes(8).readBigInt64BE());
+      case "L":
+      case "[":
+        return this.value();
+      default:
+        throw new Error(`a Java field of the type ${JSON.stringify(type)}`);
+    }
+  }
+}

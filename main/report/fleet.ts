@@ -1,0 +1,72 @@
+import type { Level } from "../../contract/health";
+import { bySeverity } from "../../contract/level";
+import { isMostlyUnwatched } from "../../contract/period";
+import type { Report } from "../../contract/report";
+import { say } from "../../contract/say";
+import { sentence, type Catalogue, type Code, type Fact } from "../../contract/sentence";
+import { frontAsHtml } from "./front-as-html";
+import { frontOf, type Front } from "./front";
+import { lengthOf } from "./front-words";
+import { documentOf, escape, marks, pageOf } from "./html-page";
+import { reportAsJson } from "./as-json";
+import { reportAsMarkdown, text } from "./as-markdown";
+
+/** The first page of several clusters: one answer, and a line for each, the worst first. */
+interface FleetFront {
+  readonly title: string;
+  readonly level: Level;
+  readonly answer: string;
+  readonly rows: readonly { readonly report: Report; readonly front: Front }[];
+}
+
+function fleetFront(reports: readonly Report[], catalogue: Catalogue): FleetFront {
+  const language = reports[0]?.language ?? "en";
+  const tell = (code: Code, facts?: Readonly<Record<string, Fact>>): string =>
+    say(catalogue, language, sentence(code, facts));
+  const rows = reports
+    .map((report) => ({ report, front: frontOf(report, catalogue) }))
+    .toSorted((one, other) => bySeverity(one.front.level, other.front.level));
+  const hit = reports.filter(({ period }) => period.incidents.length > 0);
+  const criticalMs = hit.reduce((sum, { period }) => sum + period.levelMs.critical, 0);
+  const unwatched = reports.filter(({ period }) => isMostlyUnwatched(period)).length;
+  const answer =
+    hit.length === 0
+      ? tell("report/fleet.none", { all: reports.length })
+      : tell("report/fleet.some", { count: hit.length, all: reports.length, length: lengthOf(criticalMs, language) });
+  return {
+    title: tell("report/fleet"),
+    level: rows[0]?.front.level ?? "unknown",
+    answer: unwatched === 0 ? answer : `${answer} ${tell("report/fleet.unwatched", { count: unwatched })}`,
+    rows,
+  };
+}
+
+/** Each cluster's own first page follows; its facts and evidence stand in a report of its own. */
+export function fleetAsHtml(reports: readonly Report[], catalogue: Catalogue): string {
+  const { title, level, answer, rows } = fleetFront(reports, catalogue);
+  const lines = rows.map(
+    ({ report, front }) =>
+      `<tr><th>${marks[front.level]} ${escape(report.assessment.name)}</th><td>${escape(front.answer)}</td><td>${marks[report.levelNow]} ${escape(front.now)}</td></tr>`,
+  );
+  const pages = rows.map(({ report, front }) => frontAsHtml(pageOf(report, catalogue), front));
+  return documentOf(
+    reports[0]?.language ?? "en",
+    title,
+    `<header><h1>${escape(title)}</h1><p>${escape(rows[0]?.front.period ?? "")}</p>
+<p class="answer ${level}"><span>${marks[level]}</span> ${escape(answer)}</p><table><tbody>${lines.join("")}</tbody></table></header>
+${pages.join("\n")}`,
+  );
+}
+
+export function fleetAsMarkdown(reports: readonly Report[], catalogue: Catalogue): string {
+  const { title, answer, rows } = fleetFront(reports, catalogue);
+  return [
+    `# ${text(title)}\n\n**${text(answer)}**\n`,
+    ...rows.map(({ report }) => reportAsMarkdown(report, catalogue)),
+  ].join("\n");
+}
+
+/** Each as it would stand alone, with its own digest. */
+export function fleetAsJson(reports: readonly Report[]): string {
+  return `{"reports":[${reports.map((one) => reportAsJson(one).trimEnd()).join(",")}]}\n`;
+}

@@ -1,0 +1,73 @@
+import { formatUnit } from "../../contract/format";
+import type { Level } from "../../contract/health";
+import { sentence } from "../../contract/sentence";
+import type { Front, Row } from "./front";
+import { escape, marks, type Page } from "./html-page";
+import type { ToDo } from "./outlook";
+
+/** More incidents than this are no first page; the CSV has them all. */
+const mostRows = 8;
+
+/** The first page, for who reads nothing else: how it was, what happened and was done, how it is, what may come, what is to be decided. */
+export function frontAsHtml(page: Page, front: Front): string {
+  const { assessment, coverage, generatedAt, isStale, levelNow, operator, language } = page.report;
+  const when = formatUnit(generatedAt, "instant", language);
+  const seen = formatUnit(assessment.takenAt, "instant", language);
+  const age = formatUnit(generatedAt - assessment.takenAt, "duration", language);
+  const stale = isStale ? `<p class="missing">${page.said(sentence("report/stale", { age }))}</p>` : "";
+  const silent =
+    coverage.notObserved.length === 0
+      ? ""
+      : `<p class="missing">${page.said(sentence("report/not-observed", { nodes: coverage.notObserved.join(", ") }))}</p>`;
+  const verdict = (of: Level, said: string): string => `<p class="verdict ${of}"><span>${marks[of]}</span> ${said}</p>`;
+  // A level that is only the worst of what could be told must not be read without what could not.
+  const doubts = sentence("assess/unknowns", { count: assessment.unknowns });
+  const unknowns = assessment.unknowns === 0 ? "" : ` ${verdict("unknown", page.said(doubts))}`;
+  return `<header><p class="kind">${page.word("report/title")}</p><h1>${escape(assessment.name)}</h1>
+<p>${escape(front.period)}</p><p class="answer ${front.level}"><span>${marks[front.level]}</span> ${escape(front.answer)}</p>
+${paragraphs(front.notes)}${happened(page, "report/happened", front.incidents)}${doneBetween(page, front)}
+<h2>${page.word("report/now")}</h2>${verdict(levelNow, page.word(`report/level.${levelNow}`))}${unknowns}
+<h2>${page.word("report/risks")}</h2><ul>${front.risks.map((one) => `<li>${escape(one)}</li>`).join("")}</ul>
+<h2>${page.word("report/decide")}</h2>${toDecide(page, front.decisions)}
+<p class="small">${page.said(sentence("report/made", { when, operator, seen, observed: coverage.observed, expected: coverage.expected }))}</p>${stale}${silent}</header>`;
+}
+
+/** What else the time had, and what is other than before: the first of the facts. */
+export function restAsHtml(page: Page, front: Front): string {
+  return happened(page, "report/others", front.others) + changed(front);
+}
+
+function paragraphs(lines: readonly string[]): string {
+  return lines.map((one) => `<p>${escape(one)}</p>`).join("");
+}
+
+function toDecide(page: Page, decisions: readonly ToDo[]): string {
+  if (decisions.length === 0) return `<p>${page.word("report/decide-nothing")}</p>`;
+  return `<ul>${decisions.map(({ what, toDo }) => `<li><b>${escape(what)}</b> ${escape(toDo)}</li>`).join("")}</ul>`;
+}
+
+function doneBetween(page: Page, { between }: Front): string {
+  if (between.length === 0) return "";
+  const items = between.slice(-mostRows).map(({ what }) => `<li>${escape(what)}</li>`);
+  return `<h2>${page.word("report/between")}</h2>${leftOut(page, between.length - items.length)}<ul>${items.join("")}</ul>`;
+}
+
+function leftOut(page: Page, count: number): string {
+  return count === 0 ? "" : `<p>${page.said(sentence("report/earlier", { count }))}</p>`;
+}
+
+function changed({ changes }: Front): string {
+  if (changes === null) return "";
+  return `<h2>${escape(changes.title)}</h2><ul>${changes.lines.map((one) => `<li>${escape(one)}</li>`).join("")}</ul>`;
+}
+
+function happened(page: Page, code: string, rows: readonly Row[]): string {
+  if (rows.length === 0) return "";
+  const cells = rows
+    .slice(-mostRows)
+    .map(
+      ({ level, since, length, what, more }) =>
+        `<tr><th>${marks[level]} ${escape(since)}</th><td>${escape(length)}</td><td><b>${escape(what)}</b>${more.map((one) => `<br>${escape(one)}`).join("")}</td></tr>`,
+    );
+  return `<h2>${page.word(code)}</h2>${leftOut(page, rows.length - cells.length)}<table><tbody>${cells.join("")}</tbody></table>`;
+}

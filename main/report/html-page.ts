@@ -1,0 +1,65 @@
+import type { Figure } from "../../contract/figure";
+import { saidOf } from "../../contract/findings";
+import { formatUnit } from "../../contract/format";
+import type { Finding, Level } from "../../contract/health";
+import type { Report } from "../../contract/report";
+import { say, wordsOf } from "../../contract/say";
+import type { Catalogue, Language, Sentence } from "../../contract/sentence";
+import { visible } from "../../contract/visible";
+import { reportStyle } from "./style";
+
+export const marks: Readonly<Record<Level, string>> = {
+  ok: "✔",
+  watch: "◔",
+  degraded: "▲",
+  critical: "✖",
+  unknown: "?",
+};
+
+/** One file that fetches nothing and runs nothing. */
+export function documentOf(language: Language, title: string, body: string): string {
+  return `<!doctype html>
+<html lang="${language}"><head><meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<title>${escape(title)}</title><style>${reportStyle}</style></head><body>
+${body}
+</body></html>
+`;
+}
+
+export interface Page {
+  readonly report: Report;
+  readonly word: (code: string) => string;
+  readonly said: (sentence: Sentence) => string;
+  readonly figure: (figure: Figure) => string;
+  /** Empty where there is nothing of the kind to say. */
+  readonly finding: (finding: Finding, part?: "title" | "meaning" | "remedy") => string;
+}
+
+export function pageOf(report: Report, catalogue: Catalogue): Page {
+  const said = (one: Sentence): string => escape(say(catalogue, report.language, one));
+  const has = (code: string): boolean => wordsOf(catalogue, code) !== undefined;
+  return {
+    report,
+    said,
+    finding: (finding, part) => {
+      const one = saidOf(finding, has, part);
+      return has(one.code) ? said(one) : "";
+    },
+    word: (code) => said({ code, facts: {} }),
+    figure: (figure) => {
+      if (figure.state === "missing") return `<span class="missing">${said(figure.reason)}</span>`;
+      if (figure.state === "none") return `<span class="small">${said(figure.reason)}</span>`;
+      const text =
+        typeof figure.value === "string"
+          ? (wordsOf(catalogue, figure.value) ?? figure.value)
+          : formatUnit(figure.value, figure.unit, report.language);
+      return escape(text);
+    },
+  };
+}
+
+/** Everything a host said is text: no character of it may become markup or hide. */
+export function escape(text: string): string {
+  return visible(text).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+}

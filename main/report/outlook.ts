@@ -1,0 +1,54 @@
+import { actsFor } from "../../contract/acts";
+import { worstFirst } from "../../contract/findings";
+import type { Report } from "../../contract/report";
+import type { FrontWords } from "./front-words";
+
+export interface ToDo {
+  readonly what: string;
+  readonly toDo: string;
+}
+
+const mostRisks = 4;
+const mostDecisions = 5;
+
+/** Pure. What the stop of one more server would mean, the worst first; what is not known is no safety. */
+export function risksIn(words: FrontWords, { assessment, isStale, levelNow }: Report): readonly string[] {
+  const { tell, said } = words;
+  const { ifGone, tolerances } = assessment;
+  const counted = tolerances.filter(({ isAside }) => isAside !== true);
+  const bad = (["critical", "watch"] as const).flatMap((level) => ifGone.filter((one) => one.level === level));
+  const lines = bad
+    .slice(0, mostRisks)
+    .map(({ member, outcome }) => tell("report/risk", { member, outcome: said(outcome) }));
+  if (bad.length > mostRisks) lines.push(tell("report/more", { count: bad.length - mostRisks }));
+  const spent = counted.filter(({ tolerates }) => tolerates !== null && tolerates <= 0);
+  if (lines.length === 0)
+    lines.push(...spent.slice(0, mostRisks).map(({ object }) => tell("report/risk-spent", { object: said(object) })));
+  const isKnown = !isStale && ifGone.length > 0 && counted.every(({ tolerates }) => tolerates !== null);
+  if (!isKnown) lines.push(tell("report/risk-unknown"));
+  if (lines.length > 0) return lines;
+  return [tell(levelNow === "critical" ? "report/risk-now" : "report/risk-none")];
+}
+
+/** Pure. What is found now and what answers it; and recoveries whose outcome nobody knows. */
+export function decisionsIn(words: FrontWords, { assessment, runs }: Report): readonly ToDo[] {
+  const { tell, finding, act, remedy } = words;
+  const { findings, recoveries } = assessment;
+  const inDoubt = runs
+    .filter(({ state }) => state === "in-doubt")
+    .map((run): ToDo => ({ what: act(run), toDo: tell("report/decide-doubt") }));
+  const found = worstFirst(findings).map((one): ToDo => {
+    const possible = actsFor(one, findings, recoveries).find(
+      ({ objections, target }) => objections.length === 0 && target !== null,
+    );
+    const toDo =
+      possible?.target == null
+        ? remedy(one)
+        : tell("report/decide-act", { act: act({ action: possible.action, target: possible.target }) });
+    return { what: finding(one), toDo };
+  });
+  const all = [...inDoubt, ...found];
+  return all.length <= mostDecisions
+    ? all
+    : [...all.slice(0, mostDecisions), { what: "", toDo: tell("report/more", { count: all.length - mostDecisions }) }];
+}

@@ -1,0 +1,131 @@
+import { promisify } from "node:util";
+import { deflateRaw, inflateRaw } from "node:zlib";
+import type { DatabaseSyncInstance } from "@photostructure/sqlite";
+import { assessmentSchema, type Assessment } from "../../contract/assessment";
+import { sentence, type Sentence } from "../../contract/sentence";
+import { openSqlite, usedBytes } from "./sqlite-file";
+
+/** What was known of every cluster at many moments, whole: a past moment is shown by the same pages as now. */
+export interface KnownThen {
+  /** Keeps it where something is other than before, as of when that began, and else now and then; no cycle waits for it. */
+  note(assessment: Assessment, changedAtMs: number | null): void;
+  /** The last that was kept until that moment, or null; and why there may be more that could not be kept or read. */
+  read(
+    clusterId: string,
+    atMs: number,
+  ): Promise<{ readonly assessment: Assessment | null; readonly problem: Sentence | null }>;
+  forget(clusterId: string): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface KnownThenParts {
+  readonly path: string;
+  readonly nowMs: () => number;
+  readonly maxBytes: number;
+}
+
+const everyMs = 10 * 60_000;
+/** Counted, not timed: a clock that leaps costs nothing. Eight days without a change, and the changes of a year. */
+const mostKept = { regular: 1_152, change: 3_000 };
+const fullShare = 0.9;
+
+const layout = `
+  CREATE TABLE IF NOT EXISTS known (
+    cluster TEXT NOT NULL, taken INTEGER NOT NULL, kind TEXT NOT NULL, told BLOB NOT NULL, PRIMARY KEY (cluster, taken)
+  ) STRICT, WITHOUT ROWID;`;
+
+const pack = promisify<string, Buffer>(deflateRaw);
+const unpack = promisify<Uint8Array, Buffer>(inflateRaw);
+
+/** Opens its file when it is first needed. What goes wrong with it is told to who looks back, and costs nothing else. */
+export function createKnownThen(parts: KnownThenParts): KnownThen {
+  const keptAt = new Map<string, number>();
+  let opening: Promise<DatabaseSyncInstance> | null = null;
+  /** One after the other, in the order in which they were read. */
+  let work: Promise<void> = Promise.resolve();
+
+  let problem: Sentence | null = null;
+  const failed = (error: unknown): Sentence =>
+    sentence("store/past-unwritable", { path: parts.path, problem: (error as Error).message });
+
+  const opened = (): Promise<DatabaseSyncInstance> => {
+    opening ??= openSqlite(
+      { ...parts, layout },
+      (database) => database,
+      (path) => {
+        problem = sentence("store/past-damaged", { path });
+      },
+    ).catch((error: unknown) => {
+      opening = null;
+      throw error;
+    });
+    return opening;
+  };
+  const keep = async (assessment: Assessment, changedAtMs: number | null): Promise<void> => {
+    const { clusterId, takenAt } = assessment;
+    const kind = changedAtMs === null ? "regular" : "change";
+    // Of raw answers only those of findings are kept, with the past.
+    const told = await pack(JSON.stringify({ ...assessment, evidence: [], recoveries: [] }));
+    const database = await opened();
+    database
+      .prepare("INSERT OR REPLACE INTO known (cluster, taken, kind, told) VALUES (?, ?, ?, ?)")
+      .run(clusterId, changedAtMs ?? takenAt, kind, told);
+    database
+      .prepare(
+        `DELETE FROM known WHERE cluster = ?1 AND kind = ?2 AND taken <=
+          (SELECT taken FROM known WHERE cluster = ?1 AND kind = ?2 ORDER BY taken DESC LIMIT 1 OFFSET ?3)`,
+      )
+      .run(clusterId, kind, mostKept[kind]);
+    makeRoom(database, parts.maxBytes);
+  };
+
+  return {
+    note: (assessment, changedAtMs) => {
+      const { clusterId, takenAt } = assessment;
+      const last = keptAt.get(clusterId);
+      if (changedAtMs === null && last !== undefined && Math.abs(takenAt - last) < everyMs) return;
+      keptAt.set(clusterId, takenAt);
+      work = work
+        .then(() => keep(assessment, changedAtMs))
+        .catch((error: unknown) => {
+          problem = failed(error);
+          // Tried again with the next reading.
+          keptAt.delete(clusterId);
+        });
+    },
+    read: async (clusterId, atMs) => {
+      await work;
+      try {
+        const row = (await opened())
+          .prepare("SELECT told FROM known WHERE cluster = ? AND taken <= ? ORDER BY taken DESC LIMIT 1")
+          .get(clusterId, atMs) as { told: Uint8Array } | undefined;
+        if (row === undefined) return { assessment: null, problem };
+        // Another version may have kept it otherwise.
+        const read = assessmentSchema.safeParse(JSON.parse((await unpack(row.told)).toString()));
+        return { assessment: read.success ? read.data : null, problem };
+      } catch (error) {
+        return { assessment: null, problem: failed(error) };
+      }
+    },
+    forget: async (clusterId) => {
+      keptAt.delete(clusterId);
+      await work;
+      (await opened()).prepare("DELETE FROM known WHERE cluster = ?").run(clusterId);
+    },
+    close: async () => {
+      await work;
+      const database = await opening?.catch(() => null);
+      database?.close();
+      opening = null;
+    },
+  };
+}
+
+/** The oldest of all clusters give way. */
+function makeRoom(database: DatabaseSyncInstance, maxBytes: number): void {
+  if (usedBytes(database) <= fullShare * maxBytes) return;
+  const { count } = database.prepare("SELECT count(*) AS count FROM known").get() as { count: number };
+  database
+    .prepare("DELETE FROM known WHERE taken <= (SELECT taken FROM known ORDER BY taken LIMIT 1 OFFSET ?)")
+    .run(Math.floor(count / 8));
+}

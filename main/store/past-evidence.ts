@@ -1,0 +1,91 @@
+import type { DatabaseSyncInstance } from "@photostructure/sqlite";
+import { evidenceDetailSchema, type EvidenceDetail, type EvidenceId } from "../../contract/figure";
+import { bySeverity } from "../../contract/level";
+import { redactAll } from "../../contract/redact";
+import type { EpisodeRow } from "./past-watch";
+
+/** An answer with which a finding began. */
+export interface EvidenceRow {
+  readonly clusterId: string;
+  readonly fromMs: number;
+  readonly isCritical: boolean;
+  readonly detail: EvidenceDetail;
+}
+
+/** The answer of the last reading. */
+export type EvidenceOf = (evidenceId: EvidenceId) => EvidenceDetail | null;
+
+export const evidenceLayout = `
+  CREATE TABLE IF NOT EXISTS evidence (
+    cluster TEXT NOT NULL, id TEXT NOT NULL, began INTEGER NOT NULL, critical INTEGER NOT NULL, told TEXT NOT NULL, raw BLOB,
+    PRIMARY KEY (cluster, id, began)
+  ) STRICT;`;
+
+const mostBytes = { raw: 8_192, ask: 3_072, row: 12_288 };
+/** When a network goes, every host has a finding at once. */
+const mostOfReading = 36;
+/** Of the file: answers never cost what happened its months. */
+const mostShare = 1 / 3;
+
+/** Pure. Of the findings that begin: all of the worst, then one of each in turn. Without secrets, and cut. */
+export function evidenceRows(changed: readonly EpisodeRow[], evidenceOf: EvidenceOf): readonly EvidenceRow[] {
+  return changed
+    .flatMap(({ clusterId, fromMs, overMs, told }) =>
+      told.kind === "finding" && overMs === null ? [{ clusterId, fromMs, ...told.finding }] : [],
+    )
+    .sort((one, other) => bySeverity(one.level, other.level))
+    .flatMap((one, place) => one.evidence.map((id, at) => ({ ...one, id, turn: place === 0 ? 0 : at })))
+    .sort((one, other) => one.turn - other.turn)
+    .slice(0, mostOfReading)
+    .flatMap(({ clusterId, fromMs, id, level }) => {
+      const whole = evidenceOf(id);
+      if (whole === null) return [];
+      // More than is kept: a secret is known by what follows it, too.
+      const clean = redactAll({ ...whole, raw: cut(whole.raw, 2 * mostBytes.raw) });
+      const detail = { ...clean, ask: cut(clean.ask, mostBytes.ask), raw: cut(clean.raw, mostBytes.raw) };
+      return [{ clusterId, fromMs, isCritical: level === "critical", detail }];
+    });
+}
+
+function cut(text: string, bytes: number): string {
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytes));
+  return read === text.length ? text : `${text.slice(0, read)}…`;
+}
+
+/** Where there is no room, the cluster with the most answers gives its oldest away, those of outages last. */
+export function keepEvidence(database: DatabaseSyncInstance, rows: readonly EvidenceRow[], fileBytes: number): void {
+  if (rows.length === 0) return;
+  const most = Math.floor((mostShare * fileBytes) / mostBytes.row);
+  const keep = database.prepare("INSERT INTO evidence VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING");
+  const counted = database.prepare("SELECT count(*) AS count FROM evidence");
+  const drop = database.prepare(
+    `DELETE FROM evidence WHERE rowid IN (SELECT rowid FROM evidence
+      WHERE cluster = (SELECT cluster FROM evidence GROUP BY cluster ORDER BY count(*) DESC LIMIT 1) ORDER BY critical, began LIMIT ?)`,
+  );
+  for (const { clusterId, fromMs, isCritical, detail } of rows) {
+    if ((counted.get() as { count: number }).count >= most) drop.run(Math.ceil(most / 500));
+    const { raw, ...told } = detail;
+    keep.run(clusterId, detail.id, fromMs, Number(isCritical), JSON.stringify(told), Buffer.from(raw));
+  }
+}
+
+/** Only of a finding that was so at that moment: the same question had other answers before. */
+export function evidenceAt(
+  database: DatabaseSyncInstance,
+  clusterId: string,
+  id: EvidenceId,
+  atMs: number,
+): EvidenceDetail | null {
+  const row = database
+    .prepare(
+      `SELECT evidence.told, raw FROM evidence JOIN episode USING (cluster, began)
+        WHERE cluster = ?1 AND id = ?2 AND began <= ?3 AND (ended IS NULL OR ended > ?3)
+          AND watch = (SELECT max(began) FROM watch WHERE cluster = ?1 AND began <= ?3)
+          AND ?2 IN (SELECT value FROM json_each(episode.told, '$.finding.evidence'))
+        ORDER BY began DESC LIMIT 1`,
+    )
+    .get(clusterId, id, atMs) as { told: string; raw: Uint8Array | null } | undefined;
+  if (row === undefined) return null;
+  const raw = Buffer.from(row.raw ?? []).toString();
+  return evidenceDetailSchema.safeParse({ ...(JSON.parse(row.told) as object), raw }).data ?? null;
+}

@@ -1,0 +1,28 @@
+import type { ReactElement } from "react";
+import { useWords } from "../../i18n/words";
+import type { FleetParts } from "./fleet-model";
+
+/** The answer to the first question, in words. */
+export function Headline({ parts, isRead }: { readonly parts: FleetParts; readonly isRead: boolean }): ReactElement {
+  const { word } = useWords();
+  const { critical, needLook, unread, well } = parts;
+  if (!isRead) return <h1>{word("ui/loading")}</h1>;
+  if (critical.length + needLook.length + unread.length + well.length === 0) return <h1>{word("ui/empty")}</h1>;
+  if (critical.length + needLook.length === 0)
+    return <h1>{word(unread.length === 0 ? "ui/all-well" : "ui/are-unread", { count: unread.length })}</h1>;
+  return (
+    <h1 aria-live="polite">
+      {critical.length > 0 && (
+        <span className="told" data-level="critical">
+          {word(critical.every(({ staleAfterMs }) => staleAfterMs <= 0) ? "ui/were-critical" : "ui/are-critical", {
+            count: critical.length,
+          })}
+        </span>
+      )}
+      {critical.length > 0 && needLook.length > 0 && word("ui/comma")}
+      {needLook.length > 0 &&
+        word(critical.length > 0 ? "ui/more-need-look" : "ui/need-look", { count: needLook.length })}
+      {unread.length > 0 && word("ui/comma") + word("ui/more-unread", { count: unread.length })}
+    </h1>
+  );
+}

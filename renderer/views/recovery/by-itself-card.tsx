@@ -1,0 +1,66 @@
+import { SegmentedControl } from "@mantine/core";
+import { useEffect, useState, type ReactElement } from "react";
+import type { Assessment } from "../../../contract/assessment";
+import { automaticKinds, automaticModes, type Automatic } from "../../../contract/automatic";
+import { request } from "../../api";
+import { useActWords } from "../../i18n/act-words";
+import { useWords } from "../../i18n/words";
+import { At } from "../../parts/time";
+import { ask, useStore } from "../../state/store";
+
+/** What may be done by itself on this cluster, and what was, or would have been. */
+export function ByItselfCard({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
+  const { word, said } = useWords();
+  const { title } = useActWords();
+  const { clusterId, recoveries } = assessment;
+  const isOff = useStore(({ preferences }) => preferences.readOnly || preferences.automaticOff === true);
+  const upcoming = useStore((state) => state.upcoming[clusterId]);
+  const [known, setKnown] = useState<Automatic | null>(null);
+  // What is about to be done and what was stand in one answer.
+  useEffect(() => void ask(request("automatic:read", { clusterId })).then(setKnown), [clusterId, upcoming]);
+  const kinds = automaticKinds.filter((kind) => recoveries.some(({ byItself }) => byItself?.kind === kind));
+  if (known === null || kinds.length === 0) return null;
+  const modes = kinds.flatMap((kind) => known.allowed[kind] ?? []);
+  const state = modes.length === 0 ? "none" : isOff ? "all-off" : modes.includes("on") ? "some" : "dry";
+  return (
+    <details className="card pad">
+      <summary>
+        {word("ui/by-itself")} <span className="dim">{word(`ui/by-itself.${state}`)}</span>
+      </summary>
+      <p className="dim" style={{ margin: "8px 0" }}>
+        {word("ui/by-itself.help")}
+      </p>
+      {kinds.map((kind) => (
+        <div key={kind} className="row between wraps" style={{ padding: "6px 0" }}>
+          <span>{word(`ui/by-itself.${kind}`)}</span>
+          <SegmentedControl
+            size="xs"
+            aria-label={word(`ui/by-itself.${kind}`)}
+            value={known.allowed[kind] ?? "off"}
+            data={["off", ...automaticModes].map((value) => ({ value, label: word(`ui/by-itself.mode-${value}`) }))}
+            onChange={(value) => {
+              const mode = automaticModes.find((one) => one === value) ?? null;
+              void ask(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setKnown(now));
+            }}
+          />
+        </div>
+      ))}
+      {known.records.length > 0 && (
+        <ul className="events named" style={{ marginTop: 8 }}>
+          {known.records.map(({ at, action, target, what, reason }) => (
+            <li key={`${at} ${what}`}>
+              <span className="dim">
+                <At atMs={at} withSeconds />
+              </span>
+              <span>
+                {title({ action, target })}
+                {word("ui/colon")}
+                {word(`ui/by-itself.was-${what}`)} {reason !== null && said(reason)}
+              </span>
+            </li>
+          ))}
+        </ul>
+      )}
+    </details>
+  );
+}

@@ -1,0 +1,52 @@
+import { Button, TextInput } from "@mantine/core";
+import type { KeyboardEvent, ReactElement } from "react";
+import { useWords } from "../../i18n/words";
+
+interface TypedProps {
+  readonly text: string;
+  readonly typed: string;
+  readonly type: (typed: string) => void;
+}
+
+const refuse = (event: { preventDefault: () => void }): void => event.preventDefault();
+
+/** It is typed, and never pasted. */
+export function TypedConfirmation({ text, typed, type }: TypedProps): ReactElement {
+  const { word } = useWords();
+  return (
+    <TextInput
+      className="grow"
+      label={word("ui/confirm-type", { text })}
+      aria-label={word("ui/confirm")}
+      value={typed}
+      onChange={(event) => type(event.currentTarget.value)}
+      onPaste={refuse}
+      onDrop={refuse}
+      autoComplete="off"
+      spellCheck={false}
+    />
+  );
+}
+
+interface ApproveProps {
+  readonly isOpen: boolean;
+  readonly isAsking: boolean;
+  readonly approve: () => Promise<void>;
+  readonly children: string;
+}
+
+/** Enter never presses it. */
+export function ApproveButton({ isOpen, isAsking, approve, children }: ApproveProps): ReactElement {
+  return (
+    <Button
+      color="red"
+      size="sm"
+      disabled={!isOpen}
+      loading={isAsking}
+      onKeyDown={(event: KeyboardEvent) => event.key === "Enter" && event.preventDefault()}
+      onClick={() => void approve()}
+    >
+      {children}
+    </Button>
+  );
+}

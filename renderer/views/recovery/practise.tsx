@@ -1,0 +1,29 @@
+import { NativeSelect } from "@mantine/core";
+import { useState, type ReactElement } from "react";
+import type { Assessment } from "../../../contract/assessment";
+import { useWords } from "../../i18n/words";
+
+/** How to do any of a cluster's recoveries where nothing is at stake. The installed app carries no servers, so it tells the command. */
+export function Practise({ recoveries, nodes }: Pick<Assessment, "recoveries" | "nodes">): ReactElement {
+  const { word } = useWords();
+  const [chosen, choose] = useState(recoveries[0]?.action ?? "");
+  return (
+    <details className="card pad">
+      <summary>{word("ui/practise")}</summary>
+      <p className="dim" style={{ margin: "6px 0" }}>
+        {word("ui/practise.help")}
+      </p>
+      <div className="row wraps">
+        <NativeSelect
+          aria-label={word("ui/practise")}
+          value={chosen}
+          onChange={(event) => choose(event.currentTarget.value)}
+          data={recoveries.map(({ action }) => ({ value: action, label: word(action) }))}
+        />
+        <code className="mono" style={{ userSelect: "all" }}>
+          npm run practise {chosen} {nodes.length}
+        </code>
+      </div>
+    </details>
+  );
+}

@@ -1,0 +1,152 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test, type Locator } from "@playwright/test";
+import { picture } from "./launch";
+import { tabTo } from "./keyboard";
+import { addDemo, oneWorld } from "./world";
+
+const patient = { timeout: 90_000 };
+const world = oneWorld();
+
+/** So many words a person reads before a failover, at most. */
+const mostWords = 169;
+
+test("somebody who was woken is told what is wrong, since when and what helps without a click", async () => {
+  const { app, page, lab } = world();
+  // A virtual display has nobody who shows notifications: this fake keeps them.
+  const calls = await app.evaluateHandle(({ Notification }) => {
+    const shown: string[] = [];
+    Notification.isSupported = () => true;
+    Notification.prototype.show = function (this: { readonly body: string }) {
+      shown.push(this.body);
+    };
+    return shown;
+  });
+  await addDemo(page);
+  await page.getByRole("button", { name: "Fleet", exact: true }).click();
+  await lab.killPrimary();
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("1 cluster is critical", patient);
+  const card = page.getByRole("region", { name: "demo" });
+  await expect(card).toContainText(/No server accepts writes\. Gone: keel-1\. for \d+ (?:sec|min), since \d\d:\d\d/);
+  await expect(card.getByRole("button", { name: /keel-\d.*…$/ })).toBeInViewport({ ratio: 1 });
+  await expect.poll(() => calls.jsonValue()).toEqual(["No server accepts writes. Gone: keel-1."]);
+  await picture(page, "30-woken");
+});
+
+test("fails over from the cluster's page with two presses, by the keyboard alone, without scrolling, and reads little before", async () => {
+  const { page, lab } = world();
+  await tabTo(page, page.getByRole("region", { name: "demo" }).getByRole("button", { name: "Open" }));
+  await page.keyboard.press("Enter");
+  await tabTo(page, page.getByRole("button", { name: /^Plan.*Fail over to keel-2$/ }));
+  await page.keyboard.press("Enter");
+  await expect(page.getByText("Checked before it starts")).toBeVisible(patient);
+  const run = page.getByRole("button", { name: "Fail over to keel-2", exact: true });
+  for (const needed of [page.getByLabel("Confirmation"), run, page.getByText("What it means")])
+    await expect(needed).toBeInViewport({ ratio: 1 });
+  expect(await wordsIn(page.getByRole("tabpanel"))).toBeLessThanOrEqual(mostWords);
+  await picture(page, "31-plan");
+  await tabTo(page, page.getByLabel("Confirmation"));
+  await page.keyboard.type("demo");
+  await tabTo(page, run);
+  // Enter, which a hand presses by itself, never runs a plan.
+  await page.keyboard.press("Space");
+  await expect(page.getByRole("region", { name: "done and verified" })).toBeVisible(patient);
+  expect((await lab.primary())?.name).toBe("keel-2");
+});
+
+test("sees at once that it is over and how long it lasted, and has the report with one press", async () => {
+  const { app, page, directory } = world();
+  const receipt = page.getByRole("region", { name: "done and verified" });
+  await expect(receipt).toContainText("keel-2 is the only primary");
+  await expect(receipt).toContainText(/The cluster was critical for about \d+/);
+  await picture(page, "32-over");
+  const path = join(directory, "night.html");
+  await app.evaluate(({ dialog }, chosen) => {
+    dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath: chosen });
+  }, path);
+  await tabTo(page, page.getByRole("button", { name: "Save the report" }));
+  await page.keyboard.press("Enter");
+  await expect(page.getByText(`Written: ${path}`)).toBeVisible();
+  const [first = ""] = readFileSync(path, "utf8").split("</header>");
+  for (const told of ["1 incident: critical for", "Fail over to keel-2", "At risk next", "To be decided"])
+    expect(first).toContain(told);
+});
+
+test("is told why it failed over, with the line that the new primary wrote", async () => {
+  const { page } = world();
+  await page.getByRole("tab", { name: "Overview" }).click();
+  await page.getByRole("button", { name: "Why?" }).click(patient);
+  const why = page.getByRole("region", { name: "Why it failed over" });
+  for (const told of [
+    "Last seen leadingkeel-1",
+    /Noticed firstkeel-[23] logged: The standby lost its connection/,
+    "keel-2, during a recovery from this desktop",
+    /Without a leaderNone was seen from here for \d/,
+    "received promote request",
+  ])
+    await expect(why).toContainText(told, patient);
+  await why.scrollIntoViewIfNeeded();
+  await picture(page, "33-why");
+});
+
+test("looks back at the outage, and at an answer that showed it", async () => {
+  const { page } = world();
+  const happened = page.getByRole("list", { name: "What happened" });
+  // It may be among those that are folded away.
+  for (const more of await happened.locator("+ button").all()) await more.click();
+  const outage = happened.locator("> li", { has: page.getByRole("button", { name: /No server accepts writes/ }) });
+  await outage.last().getByRole("button").first().click();
+  await expect(page.getByText(/^As of .*, not now$/)).toBeVisible();
+  await page.locator(".incident").getByText("What it means").click();
+  await page.locator(".incident details").getByRole("button").first().click();
+  await expect(page.getByRole("dialog")).toContainText(/Of the past.*Taken /);
+  await picture(page, "34-evidence-then");
+  await page.keyboard.press("Escape");
+  await page.getByRole("button", { name: "Back to now" }).click();
+});
+
+test("finds the way by keys and by the menus", async () => {
+  const { app, page } = world();
+  const choose = (wanted: string): Promise<void> =>
+    app.evaluate(({ Menu, BrowserWindow }, label) => {
+      const [window] = BrowserWindow.getAllWindows();
+      const items = Menu.getApplicationMenu()?.items.flatMap(({ submenu }) => submenu?.items ?? []);
+      items?.find((one) => one.label === label)?.click(undefined, window, window?.webContents);
+    }, wanted);
+  const shown = page.getByRole("tab", { selected: true });
+  await page.getByRole("tab", { name: "Logs" }).click();
+  await expect(page.getByRole("log")).toBeVisible(patient);
+  await page.keyboard.press("/");
+  await expect(page.getByLabel("Lines that contain")).toBeFocused();
+  await page.keyboard.press("Alt+ArrowLeft");
+  await expect(shown).toHaveText("Overview");
+  await choose("Forward");
+  await expect(shown).toHaveText("Logs");
+  await choose("Zoom in");
+  await expect.poll(() => page.evaluate(() => devicePixelRatio)).toBeGreaterThan(1);
+  await choose("Actual size");
+  await page.keyboard.press("Control+k");
+  await page.getByRole("dialog").getByRole("textbox").fill("runs on keel-1");
+  await page.getByRole("dialog").getByText("No PostgreSQL server runs on keel-1.").click();
+  await expect(shown).toHaveText("Overview");
+});
+
+test("a cluster is muted with a reason, which everybody sees, and calls again", async () => {
+  const { page } = world();
+  await page.getByRole("button", { name: "Notifications" }).click();
+  const hour = page.getByRole("button", { name: "Mute 1 h" });
+  await expect(hour).toBeDisabled();
+  await page.getByLabel("Or mute it. Why?").fill("INC-4417");
+  await hour.click();
+  await expect(page.getByText(/^Muted until .*: INC-4417$/)).toBeVisible();
+  await page.getByRole("button", { name: "Fleet", exact: true }).click();
+  await expect(page.getByRole("row", { name: /demo/ }).getByRole("img", { name: /^Muted until/ })).toBeVisible();
+  await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
+  await page.getByRole("button", { name: "Notifications" }).click();
+  await page.getByRole("button", { name: "Notify again" }).click();
+  await expect(page.getByText(/^Muted until/)).toHaveCount(0);
+});
+
+async function wordsIn(part: Locator): Promise<number> {
+  return (await part.innerText()).split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word)).length;
+}

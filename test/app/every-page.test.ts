@@ -1,0 +1,93 @@
+import type { Page } from "@playwright/test";
+import { expect, it } from "vitest";
+import { engines } from "../../main/engine/registry";
+import { pages, type Place } from "../../renderer/state/place";
+import { nowMs } from "../gallery/moment";
+import { frameAt, inGallery } from "../gallery/open-gallery";
+import { fleetAround, type Wish } from "../gallery/recorded-core";
+import { accessibilityProblems } from "./accessibility";
+
+const down = "postgresql/primary-killed";
+const looks = [
+  { language: "zh-CN", colours: "light" },
+  { language: "en", colours: "dark" },
+] as const;
+
+interface Shown {
+  readonly name: string;
+  readonly place: Place;
+  readonly run?: Wish["run"];
+}
+
+/** The states that a person may find a page in. */
+const states: readonly Shown[] = [
+  { name: "the fleet", place: { kind: "fleet" } },
+  { name: "settings", place: { kind: "settings" } },
+  { name: "the stop of a host", place: { kind: "host", node: "pg-1" } },
+  { name: "the fleet of a past moment", place: { kind: "fleet", atMs: nowMs() - 120_000 } },
+  ...pages.map((page): Shown => ({ name: `${page}, down`, place: { kind: "cluster", clusterId: down, page } })),
+  {
+    name: "a past moment",
+    place: { kind: "cluster", clusterId: down, page: "overview", atMs: nowMs() - 120_000 },
+  },
+  ...(["running", "in-doubt", "done"] as const).map((run): Shown => ({
+    name: `a recovery ${run}`,
+    place: { kind: "cluster", clusterId: down, page: "recovery" },
+    run,
+  })),
+];
+const ofEngines = engines.flatMap(({ id }) =>
+  (["overview", "data"] as const).map((page): Shown => ({
+    name: `${page} of ${id}`,
+    place: { kind: "cluster", clusterId: `${id}/healthy`, page },
+  })),
+);
+
+it("on every page nothing is in the way of anyone, in both colours, and no Chinese word is cut at 1280x800", async () => {
+  await inGallery(async (page, address) => {
+    await page.setViewportSize({ width: 1280, height: 800 });
+    const open = async ({ place, run = null }: Shown, look: (typeof looks)[number]): Promise<void> => {
+      const clusterIds = fleetAround(place.kind === "cluster" ? place.clusterId : down, false);
+      await page.clock.setFixedTime(nowMs());
+      await page.goto(frameAt(address, { ...look, clusterIds, run }, place));
+      await page.locator("[data-drawn]").waitFor({ state: "attached" });
+      await page.waitForLoadState("networkidle");
+    };
+    for (const look of looks)
+      for (const shown of states) {
+        await open(shown, look);
+        const of = `${shown.name}, ${look.language}, ${look.colours}`;
+        expect.soft([of, ...(await accessibilityProblems(page)), ...(await cutWords(page))]).toEqual([of]);
+      }
+    for (const place of [{ kind: "fleet" }, { kind: "cluster", clusterId: down, page: "overview" }]) {
+      await page.goto(
+        frameAt(address, { ...looks[1], clusterIds: fleetAround(down, false), run: null, read: "long-ago" }, place),
+      );
+      await page.getByText(place.kind === "fleet" ? "too old to rely on" : "Who copies from whom").waitFor();
+      expect
+        .soft(await page.getByRole("button", { name: /Start pg-1|Fail over/ }).count(), "offered on old readings")
+        .toBe(0);
+    }
+    for (const shown of ofEngines) {
+      await open(shown, looks[0]);
+      expect.soft([shown.name, ...(await cutWords(page))]).toEqual([shown.name]);
+    }
+  });
+}, 600_000);
+
+/** Words that what they stand in cuts off, and that no title tells in full. What can be scrolled is not cut. */
+function cutWords(page: Page): Promise<readonly string[]> {
+  return page.evaluate(() => {
+    const hasWords = (one: Element): boolean =>
+      [...one.childNodes].some((node) => node.nodeType === Node.TEXT_NODE && (node.textContent ?? "").trim() !== "");
+    const scrolls = (one: Element | null): boolean =>
+      one !== null && (/auto|scroll/.test(getComputedStyle(one).overflowX) || scrolls(one.parentElement));
+    return [...document.querySelectorAll<HTMLElement>("#root *")]
+      .filter((one) => one.offsetWidth > 1 && hasWords(one) && one.closest("[title]") === null)
+      .filter((one) => {
+        const isCut = getComputedStyle(one).overflowX !== "visible" && one.scrollWidth > one.clientWidth + 1;
+        return isCut || (one.getBoundingClientRect().right > innerWidth + 1 && !scrolls(one.parentElement));
+      })
+      .map((one) => one.innerText);
+  });
+}

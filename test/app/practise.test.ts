@@ -1,0 +1,49 @@
+import { expect } from "@playwright/test";
+import { beforeAll, it } from "vitest";
+import { withPractice } from "../demo/open-practice";
+import { whyNoLab } from "../lab/start-lab";
+import { provideDisplay } from "../setup/display";
+import { accessibilityProblems } from "./accessibility";
+import { picture } from "./launch";
+
+const test = it.skipIf(whyNoLab() !== null);
+const patient = { timeout: 120_000 };
+
+beforeAll(provideDisplay);
+
+test("a failover is practised on a cluster whose primary was killed for it", () =>
+  withPractice({ action: "postgresql/failover", hostCount: 4 }, async (page) => {
+    await page.getByLabel("Confirmation").pressSequentially("practice");
+    await page.getByRole("button", { name: /^Fail over to p\d$/ }).click();
+    await expect(page.getByRole("region", { name: "done and verified" })).toBeVisible(patient);
+    await page.getByText("Practise a recovery").click();
+    await page.getByText("npm run practise postgresql/switchover 4").scrollIntoViewIfNeeded();
+    await picture(page, "practise");
+    await page.getByRole("tab", { name: "Overview" }).click();
+    const lastTime = page.locator(".outcomes").getByText(/^It took .* the last time$/);
+    await lastTime.scrollIntoViewIfNeeded();
+    await picture(page, "readiness-after");
+  }));
+
+test("a host is prepared for maintenance by one plan, and brought back by another", () =>
+  withPractice({ action: "postgresql/switchover" }, async (page) => {
+    await page.getByRole("tab", { name: "Overview" }).click();
+    await expect(page.getByText(/^The successor is/)).toBeVisible(patient);
+    await picture(page, "readiness");
+    await page.getByRole("tab", { name: "Servers" }).click();
+    await page.getByRole("button", { name: "What would follow if p1 stops" }).click();
+    for (const [way, button, then] of [
+      ["away", "Prepare p1 for maintenance…", "was primary, now standby"],
+      ["back", "Bring p1 back as it was…", "All servers here are what they were before."],
+    ] as const) {
+      await expect(page.getByRole("button", { name: button })).toBeVisible(patient);
+      await picture(page, `host-${way}`);
+      await page.getByRole("button", { name: button }).click();
+      await page.getByLabel("Confirmation").pressSequentially("p1");
+      await page.getByLabel("What for").fill("new kernel");
+      await picture(page, `host-${way}-plan`);
+      expect(await accessibilityProblems(page)).toEqual([]);
+      await page.getByRole("button", { name: "Run all" }).click();
+      await expect(page.getByText(then)).toBeVisible(patient);
+    }
+  }));

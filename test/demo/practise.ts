@@ -1,0 +1,32 @@
+// `npm run practise postgresql/failover [HOSTS]`: a recovery on a real cluster of the lab, which exists for as long as the window is open.
+import { engines } from "../../main/engine/registry";
+import { whyNoLab } from "../lab/start-lab";
+import { withPractice } from "./open-practice";
+
+const [action = "", hosts] = process.argv.slice(2);
+const why = whyNot();
+if (why !== null) {
+  console.error(why);
+  process.exit(2);
+}
+await withPractice({ action, hostCount: hosts === undefined ? undefined : Number(hosts) }, (page, isPlanned) => {
+  console.log(
+    isPlanned
+      ? "The plan is open."
+      : "It needs a fault first, and the window says which. `npm run lab` lists those that you can cause.",
+  );
+  console.log("Close the window to end.");
+  return page.waitForEvent("close", { timeout: 0 });
+});
+
+function whyNot(): string | null {
+  const actions = engines.flatMap((engine) => engine.open(({ recoveries }) => recoveries.map((one) => one.action)));
+  if (!actions.includes(action)) return `Name one of these recoveries:\n${actions.join("\n")}`;
+  if (hosts !== undefined && !/^\d+$/.test(hosts))
+    return `After the recovery comes the number of hosts, not "${hosts}".`;
+  const noLab = whyNoLab(action.split("/")[0] ?? "");
+  if (noLab !== null) return `${noLab}\nPostgreSQL can be practised without the lab: npm run demo`;
+  return (process.env.DISPLAY ?? process.env.WAYLAND_DISPLAY) === undefined
+    ? "There is no display to open a window on."
+    : null;
+}

@@ -1,0 +1,91 @@
+import { once } from "node:events";
+import { connect } from "node:net";
+import pg from "pg";
+import type { Lab } from "../lab/start-lab";
+
+export const password = "postgres";
+const answerMs = 2_000;
+
+export interface Client {
+  /** Whether the server acknowledged it; rejects where the connection is of no more use. */
+  write(id: number): Promise<boolean>;
+  close(): void;
+}
+
+/** A cluster of the lab that is drilled, under the name of its recipe. */
+export interface Subject {
+  /** Where that is not the name of its engine. */
+  readonly engine?: string;
+  readonly hosts: readonly [string, ...string[]];
+  readonly unit: string;
+  prepare(lab: Lab): Promise<void>;
+  connect(address: string): Promise<Client>;
+  /** The ids that a server has, a line each. */
+  readonly keptScript: string;
+}
+
+const psql = (statement: string): string => `cd / && runuser -u postgres -- psql -qAtX -c "${statement}"`;
+
+function postgres(hosts: Subject["hosts"], unit: string): Subject {
+  return {
+    hosts,
+    unit,
+    keptScript: psql("select id from drill"),
+    prepare: async (lab) => {
+      for (const { name: host } of lab.hosts) {
+        await lab.run(host, `echo '*:*:*:postgres:${password}' >> /var/lib/postgresql/.pgpass`);
+        if ((await lab.run(host, psql("select pg_is_in_recovery()"))).trim() === "f")
+          await lab.run(host, psql(`alter role postgres password '${password}'; create table drill (id int)`));
+      }
+    },
+    connect: async (host) => {
+      const client = new pg.Client({
+        host,
+        user: "postgres",
+        password,
+        connectionTimeoutMillis: answerMs,
+        query_timeout: answerMs,
+      });
+      const close = (): void => void client.connection.stream.destroy();
+      client.on("error", close);
+      await client.connect();
+      return {
+        close,
+        write: async (id) => {
+          // A standby would write each refusal to its log.
+          const { rows } = await client.query<{ standby: boolean }>("select pg_is_in_recovery() as standby");
+          return rows[0]?.standby === false && (await client.query(`insert into drill values (${id})`)).rowCount === 1;
+        },
+      };
+    },
+  };
+}
+
+const sentinel: Subject = {
+  hosts: ["s1", "s2", "s3"],
+  unit: "redis-server",
+  keptScript: "redis-cli smembers drill",
+  prepare: async (lab) => {
+    // Without the first a master that is started again has nothing, and without the second one that is cut off writes on beside the new one.
+    const settings = "appendonly yes appendfsync always min-replicas-to-write 1 min-replicas-max-lag 1";
+    for (const { name: host } of lab.hosts)
+      await lab.run(host, `redis-cli config set ${settings} && redis-cli config rewrite`);
+  },
+  connect: (host) => {
+    const socket = connect({ host, port: 6379 }).on("error", () => socket.destroy());
+    return Promise.resolve({
+      close: () => void socket.destroy(),
+      write: async (id) => {
+        socket.write(`SADD drill ${id}\r\n`);
+        return String(await once(socket, "data", { signal: AbortSignal.timeout(answerMs) })) === ":1\r\n";
+      },
+    });
+  },
+};
+
+export const subjects: Readonly<Record<string, Subject>> = {
+  postgresql: postgres(["p1", "p2", "p3"], "postgresql@15-main"),
+  patroni: postgres(["t1", "t2", "t3"], "patroni"),
+  "patroni-4": { ...postgres(["t1", "t2", "t3"], "patroni"), engine: "patroni" },
+  "redis-sentinel": sentinel,
+};

@@ -1,0 +1,24 @@
+import type { ClusterRecipe } from "./cluster-recipe";
+import { home, version } from "./hadoop-host";
+import { hdfs, prepareHdfs } from "./hdfs";
+import { yarn } from "./yarn";
+
+/**
+ * HDFS and YARN on the same hosts n1 to n3, with one ZooKeeper for both: the loss of a host is felt by three clusters.
+ * Files have two replicas, so that one of the three DataNodes can be emptied, and there is one to be copied then.
+ */
+export const hadoop: ClusterRecipe = {
+  ...hdfs,
+  name: "hadoop",
+  hosts: hdfs.hosts.map((host, at) => ({ ...host, name: `n${at + 1}`, lastNumber: 141 + at, memoryMb: 2048 })),
+  // The core-site.xml of HDFS takes the place of YARN's, and both accounts write their logs into one directory.
+  prepare: (host, all) =>
+    `${yarn.prepare(host, all)}\n${prepareHdfs(host, all, { "dfs.replication": 2 })}\nchmod 1777 /var/log/hadoop`,
+  bringUp: async (runOn, all) => {
+    await Promise.all([hdfs.bringUp(runOn, all), yarn.bringUp(runOn, all)]);
+    await runOn(
+      "n3",
+      `runuser -u hdfs -- hdfs dfs -put ${home}/lib/hadoop-hdfs-${version}.jar /a-file-of-seven-blocks`,
+    );
+  },
+};

@@ -1,0 +1,53 @@
+import { afterAll, afterEach, beforeAll, beforeEach } from "vitest";
+import type { Lab } from "../lab/start-lab";
+import type { Console } from "./console";
+
+interface SharedCluster {
+  /** Starts the lab and opens the console on it. */
+  readonly start: () => Promise<{ readonly lab: Lab; readonly console: Console }>;
+  /** Takes back what a scenario did and waits until the cluster is well; rejects where it is not. */
+  readonly heal: () => Promise<unknown>;
+}
+
+/** The first time, a layer is fetched and laid out. */
+const startWithinMs = 900_000;
+const mostNewClusters = 2;
+
+/**
+ * Has the scenarios of a suite share one cluster. One that leaves it ill fails, and the next gets a new cluster: else each after it would wait
+ * to its deadline, twice, for what cannot come.
+ */
+export function shareCluster({ start, heal }: SharedCluster): void {
+  let now: Awaited<ReturnType<SharedCluster["start"]>> | null = null;
+  let newClusters = 0;
+
+  async function stop(): Promise<void> {
+    const old = now;
+    now = null;
+    await old?.console.close();
+    await old?.lab.stop();
+  }
+
+  async function startAnew(old: Console): Promise<void> {
+    const { engine, members } = old.cluster();
+    await stop();
+    if ((newClusters += 1) > mostNewClusters) return;
+    now = await start();
+    await now.console.findAndKeep(members[0]?.node ?? "", engine, old.name());
+    await heal();
+  }
+
+  beforeAll(async () => void (now = await start()), startWithinMs);
+  beforeEach(() => {
+    if (now === null) throw new Error("not tried: the scenarios before left no cluster that is well");
+  });
+  afterEach(async () => {
+    if (now === null) return;
+    const { console } = now;
+    await heal().catch(async (error: unknown) => {
+      await startAnew(console);
+      throw error;
+    });
+  }, startWithinMs);
+  afterAll(stop);
+}

@@ -1,0 +1,90 @@
+import { connect } from "node:net";
+import { expect } from "vitest";
+import type { Assessment } from "../../contract/assessment";
+import { parseEnds } from "../../main/engine/kafka/group-answers";
+import type { Fields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
+import { openSession } from "../../main/probe/wire/kafka/session";
+import type { Lab } from "../lab/start-lab";
+import { verdict } from "./console";
+
+export interface Assignment {
+  readonly topic: string;
+  readonly partition: number;
+  readonly leader: number;
+  readonly replicas: readonly number[];
+}
+
+/** Asks and changes a cluster of the lab past Evenkeel, through the broker `first` where no other is named. */
+export function kafkaAdmin(lab: () => Lab, first: string) {
+  async function askOf(broker: string, request: KafkaRequest, body: Fields): Promise<Fields> {
+    const socket = connect({ host: lab().host(broker).address, port: 9092 });
+    const session = await openSession(socket, { service: "Kafka", node: broker });
+    return session.ask(request, body).finally(() => session.drop());
+  }
+
+  async function assignments(): Promise<readonly Assignment[]> {
+    const { topics } = await askOf(first, "Metadata", { topics: null, allowAutoTopicCreation: false });
+    return (topics as readonly Fields[])
+      .flatMap(({ name, partitions }) =>
+        (partitions as readonly Fields[]).map((one) => ({
+          topic: String(name),
+          partition: Number(one["partitionIndex"]),
+          leader: Number(one["leaderId"]),
+          replicas: one["replicaNodes"] as readonly number[],
+        })),
+      )
+      .sort((one, other) => one.topic.localeCompare(other.topic) || one.partition - other.partition);
+  }
+
+  /** One partition, which takes writes as long as it has a leader. */
+  async function createTopic(
+    name: string,
+    brokerIds: readonly number[],
+    settings: Readonly<Record<string, string>> = {},
+  ): Promise<void> {
+    const configs = Object.entries({ "min.insync.replicas": "1", ...settings }).map(([key, value]) => ({
+      name: key,
+      value,
+    }));
+    const topic = {
+      name,
+      numPartitions: -1,
+      replicationFactor: -1,
+      assignments: [{ partitionIndex: 0, brokerIds }],
+      configs,
+    };
+    await askOf(first, "CreateTopics", { topics: [topic], timeoutMs: 10_000 });
+    await expect.poll(assignments, { timeout: 30_000 }).toContainEqual(expect.objectContaining({ topic: name }));
+  }
+
+  async function endOf(broker: string, name: string): Promise<number> {
+    const topics = [{ name, partitions: [{ partitionIndex: 0, timestamp: -1 }] }];
+    const told = await askOf(broker, "ListOffsets", { replicaId: -1, isolationLevel: 0, topics });
+    return parseEnds(JSON.stringify(told)).get(`${name}-0`) ?? Number.NaN;
+  }
+
+  /** What one of Kafka's own tools says. */
+  const said = (tool: string, words: string): Promise<string> =>
+    lab().run(first, `/opt/kafka/bin/kafka-${tool}.sh --bootstrap-server ${first}:9092 ${words}`);
+
+  /** How many partitions `kafka-topics` lists with such a filter. */
+  const listed = async (filter: string): Promise<number> =>
+    [...(await said("topics", `--describe --${filter}-partitions`)).matchAll(/Partition: \d/g)].length;
+
+  return { askOf, assignments, createTopic, endOf, said, listed };
+}
+
+export const factsOf = ({ findings }: Assessment, code: string) =>
+  findings.find((one) => one.code === `kafka/${code}`)?.facts;
+
+export const has =
+  (...said: readonly string[]) =>
+  (seen: Assessment): boolean =>
+    said.every((one) => verdict(seen).includes(one));
+
+/** A broker that was away leads less than before until somebody elects the preferred leaders. */
+export const isServed = (seen: Assessment): boolean => verdict(seen).every((one) => one.startsWith("watch "));
+
+/** The controller that leads; empty where none is seen to. */
+export const leader = (seen: Assessment): string =>
+  seen.members.find(({ role }) => role.state === "known" && String(role.value).endsWith("leader"))?.member ?? "";

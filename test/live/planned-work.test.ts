@@ -1,0 +1,185 @@
+import { describe, expect, it } from "vitest";
+import type { Assessment } from "../../contract/assessment";
+import type { RunRecord } from "../../contract/recovery";
+import { password, subjects } from "../drill/subjects";
+import { firstProcess } from "../lab/hosts/host";
+import { whyNoLab, type Lab } from "../lab/start-lab";
+import { outcome, targetsOf, type Console } from "./console";
+import { ownCluster, runsOfUnits } from "./own-cluster";
+import { writeMany } from "./redis-writer";
+
+const why = whyNoLab();
+const turnsOf = ({ steps }: RunRecord): readonly string[] => [...new Set(steps.map(({ step }) => step.turnOf ?? ""))];
+const inRole = ({ members }: Assessment, wanted: string): readonly string[] =>
+  members
+    .filter(({ role }) => role.state === "known" && String(role.value).endsWith(`.${wanted}`))
+    .map(({ member }) => member);
+const postgres = { password, prepare: async (lab: Lab) => subjects["postgresql"]?.prepare(lab) };
+const sql = (lab: Lab, host: string, text: string): Promise<string> =>
+  lab.run(host, `cd / && runuser -u postgres -- psql -qAtX -v ON_ERROR_STOP=1 <<'END'\n${text}\nEND`);
+
+/** Runs it, and holds it to having started each of these units anew. */
+async function rolled(lab: Lab, console: Console, units: string, action: string, command?: string): Promise<RunRecord> {
+  const before = await runsOfUnits(lab, units);
+  const run = await console.recover(action, "all", command);
+  expect(outcome(run)).toBe("done");
+  expect(new Set([...before, ...(await runsOfUnits(lab, units))]).size).toBe(2 * turnsOf(run).length);
+  return run;
+}
+
+describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout: 400_000 }, () => {
+  it("live: postgresql / rolling-restart: every server is restarted, the primary last and in its role", async () => {
+    const { lab, console, untilOffered } = await ownCluster("postgresql", postgres);
+    await untilOffered("rolling-restart");
+    const run = await rolled(lab, console, "postgresql@15-main", "postgresql/rolling-restart");
+    expect([turnsOf(run), inRole(await console.read(), "primary")]).toEqual([["p2", "p3", "p1"], ["p1"]]);
+    await lab.faults.kill("p3", "postgresql@15-main");
+    expect(await console.plan("postgresql/rolling-restart", "all")).toMatchObject({ state: "refused" });
+  });
+
+  it("live: postgresql / foretold: the failover has the successor and the loss that were foretold, also where one standby feeds the other", async () => {
+    const { lab, console, untilOffered } = await ownCluster("postgresql", postgres);
+    const link = (await sql(lab, "p3", "show primary_conninfo"))
+      .trim()
+      .replace(/host=\S+/, `host=${lab.host("p2").address}`);
+    await sql(
+      lab,
+      "p3",
+      `alter system set primary_conninfo = $$${link}$$; alter system set primary_slot_name = ''; select pg_reload_conf();`,
+    );
+    await expect
+      .poll(() => sql(lab, "p2", "select state from pg_stat_replication"), { timeout: 60_000 })
+      .toBe("streaming\n");
+    await sql(lab, "p1", "insert into drill select generate_series(1, 500)");
+    const { ifGone } = await console.until(
+      (now) => now.ifGone[0]?.notes?.[0]?.code === "postgresql/gone.caught-up",
+      30_000,
+    );
+    expect(ifGone[0]?.outcome.facts).toEqual({ heir: "p2" });
+    await lab.faults.kill("p1", "postgresql@15-main");
+    expect(targetsOf(await untilOffered("failover"), "postgresql/failover")[0]).toBe("p2");
+    expect(outcome(await console.recover("postgresql/failover", "p2"))).toBe("done");
+    expect(await sql(lab, "p2", "select count(*) from drill")).toBe("500\n");
+  });
+
+  it("live: postgresql / foretold: standbys that receive nothing any more lose as many bytes as was foretold", async () => {
+    const { lab, console, untilOffered } = await ownCluster("postgresql", postgres);
+    const written = async (): Promise<number> => Number(await sql(lab, "p1", "select pg_current_wal_lsn() - '0/0'"));
+    await untilOffered("switchover");
+    await lab.run("p1", "pkill -STOP -f '^postgres: .*walsender'");
+    await sql(lab, "p1", "insert into drill select generate_series(1, 5000)");
+    // A primary writes a little by itself.
+    const [least, { ifGone }, most] = [await written(), await console.read(), await written()];
+    const heir = String(ifGone[0]?.outcome.facts["heir"]);
+    const foretoldBytes = Number(ifGone[0]?.notes?.[0]?.facts["bytes"]);
+    await lab.faults.kill("p1", "postgresql@15-main");
+    expect(targetsOf(await untilOffered("failover"), "postgresql/failover")[0]).toBe(heir);
+    expect(outcome(await console.recover("postgresql/failover", heir))).toBe("done");
+    const fork = "split_part(pg_read_file('pg_wal/00000002.history'), E'\\t', 2)::pg_lsn - '0/0'";
+    const keptBytes = Number(await sql(lab, heir, `select ${fork}`));
+    expect(await sql(lab, heir, "select count(*) from drill")).toBe("0\n");
+    expect(foretoldBytes).toBeGreaterThanOrEqual(least - keptBytes);
+    expect(foretoldBytes).toBeLessThanOrEqual(most - keptBytes);
+  });
+
+  it("live: patroni / fence-old-leader: a frozen leader that was replaced is fenced by itself, and nothing of it is left to wake", async () => {
+    const { lab, console, untilOffered } = await ownCluster("patroni", { watch: true });
+    const before = await untilOffered("rolling-restart-patroni");
+    const [{ clusterId }, [old = ""]] = [before, inRole(before, "leader")];
+    await console.ask("automatic:allow", { clusterId, kind: "fence", mode: "on" });
+    await lab.faults.hang(old, "patroni");
+    const runs = (): Promise<readonly RunRecord[]> => console.ask("recovery:runs", { clusterId });
+    await console.until(async () => (await runs()).length > 0, 180_000);
+    const run = await console.ended((await runs())[0]?.runId ?? "");
+    expect([run.action, run.target, outcome(run)]).toEqual(["patroni/fence-old-leader", old, "done"]);
+    expect((await lab.attempt(old, "pgrep -lx 'postgres|patroni'")).stdout).toBe("");
+    const back = await console.recover("patroni/restart-patroni", old);
+    expect([back.risk, outcome(back)]).toEqual(["R3", "done"]);
+  });
+
+  it("live: patroni / rolling-restart-patroni: each member is upgraded while its server is down, the leader last and after a switchover", async () => {
+    const { lab, console, untilOffered } = await ownCluster("patroni");
+    const [old] = inRole(await untilOffered("rolling-restart-patroni"), "leader");
+    const run = await rolled(lab, console, "patroni", "patroni/rolling-restart-patroni", "! pgrep -x postgres");
+    expect(turnsOf(run).at(-1)).toBe(old);
+    expect(inRole(await console.read(), "replica")).toContain(old);
+  });
+
+  it("live: redis-cluster / rolling-restart: every server is restarted, each master after it handed its shard over, and no key is lost", async () => {
+    const { lab, console, untilOffered } = await ownCluster("redis-cluster");
+    await writeMany(lab, "r1");
+    await untilOffered("rolling-restart");
+    const run = await rolled(lab, console, "redis-server", "redis-cluster/rolling-restart");
+    expect(turnsOf(run)).toEqual(["r4", "r5", "r6", "r1", "r2", "r3"]);
+    expect(inRole(await console.read(), "master")).toEqual(["r4", "r5", "r6"]);
+    expect(await lab.run("r1", "redis-cli keys '*many*' | wc -l")).toBe("500\n");
+  });
+
+  it("live: redis-sentinel / rolling-restart: all are restarted, the master last and as a replica; a host with two of them is not rebooted", async () => {
+    const { lab, console, untilOffered } = await ownCluster("redis-sentinel");
+    const keptOn = await writeMany(lab, "s1");
+    const [old] = inRole(await untilOffered("rolling-restart"), "master");
+    expect(JSON.stringify(await console.plan("redis-sentinel/rolling-restart", "all", "reboot"))).toContain(
+      "recovery/reboot-takes-others",
+    );
+    const run = await rolled(lab, console, "redis-server redis-sentinel", "redis-sentinel/rolling-restart");
+    expect([turnsOf(run).at(-1), await keptOn("s1")]).toEqual([old, 500]);
+  });
+
+  it("live: etcd / rolling-reboot: each host is rebooted and waited for, and never two are away", async () => {
+    const { lab, console, untilOffered } = await ownCluster("etcd");
+    await untilOffered("rolling-restart");
+    const runId = await console.begin("etcd/rolling-restart", "all", "touch /root/upgraded\nreboot");
+    const away: string[][] = [];
+    // A host of the lab has no firmware that would start it again.
+    await expect
+      .poll(
+        async () => {
+          const off = lab.hosts.filter((one) => firstProcess(lab.record, one) === null).map(({ name }) => name);
+          if (off.length > 0) away.push(off);
+          for (const name of off) await lab.faults.switchOn(name);
+          return (await console.run(runId)).endedAt;
+        },
+        { timeout: 300_000, interval: 3_000 },
+      )
+      .not.toBeNull();
+    const run = await console.ended(runId);
+    expect([outcome(run), away]).toEqual(["done", turnsOf(run).map((one) => [one])]);
+    for (const { name } of lab.hosts) await lab.run(name, "test -e /root/upgraded");
+  });
+
+  it("live: patroni / host-plan: one plan takes the leaders of Patroni and etcd off a host, and afterwards all is brought back as it was", async () => {
+    const { lab, console, untilOffered } = await ownCluster("patroni");
+    const [node = ""] = inRole(await untilOffered("switchover"), "leader");
+    await console.findAndKeep(node, "etcd");
+    if (inRole(await console.read(), "leader")[0] !== node) await console.recover("etcd/move-leader", node);
+    async function carriedOut(way: "away" | "back", ...actions: readonly string[]): Promise<void> {
+      let hostPlanId = "";
+      const planned = async (): Promise<readonly unknown[]> => {
+        const plan = await console.ask("maintenance:plan", { node, way });
+        ({ hostPlanId } = plan);
+        return [...plan.parts.map((one) => one.plan.action).sort(), ...plan.objections];
+      };
+      await expect
+        .poll(planned, {
+          timeout: 90_000,
+          interval: 1_000,
+        })
+        .toEqual(actions);
+      const wish = { node, hostPlanId, reason: "a test", forMs: 3_600_000 };
+      await expect(console.ask("maintenance:approve", { ...wish, typed: "" })).rejects.toThrow("not-confirmed");
+      expect(await console.ask("maintenance:approve", { ...wish, typed: node })).toBeNull();
+      await expect(console.ask("maintenance:approve", { ...wish, typed: node })).rejects.toThrow("plan-gone");
+    }
+    await carriedOut("away", "etcd/move-leader", "patroni/switchover");
+    const [begun] = await console.ask("maintenance:list", undefined);
+    expect(begun?.roles.map(({ role }) => role)).toEqual(["patroni/role.leader", "etcd/role.leader"]);
+    await lab.run(node, "systemctl stop patroni; systemctl stop etcd");
+    await carriedOut("back", "etcd/restart-member", "patroni/restart-patroni");
+    await carriedOut("back", "etcd/move-leader", "patroni/switchover");
+    expect([inRole(await console.read(), "leader"), await sql(lab, node, "select pg_is_in_recovery()")]).toEqual([
+      [node],
+      "f\n",
+    ]);
+  });
+});
