@@ -59,6 +59,7 @@ class Pair {
   private fault: Fault | null = null;
   private passed = 0;
   private readonly timers = new Set<NodeJS.Timeout>();
+  private readonly waiting: Record<"up" | "down", number[]> = { up: [], down: [] };
 
   constructor(
     private readonly near: Socket,
@@ -118,10 +119,19 @@ class Pair {
         this.later(300, () => to.write(chunk));
         return;
       case "dribble":
-        for (const [index, byte] of [...chunk].slice(0, 200).entries())
-          this.later(3_000 * (index + 1), () => to.write(Buffer.from([byte])));
+        this.dribble(chunk, to, this.waiting[way]);
         return;
     }
+  }
+
+  /** In their order: bytes that overtook others would garble the stream, and that ends a link sooner than its slowness does. */
+  private dribble(chunk: Buffer, to: Socket, waiting: number[]): void {
+    const passOne = (): void => {
+      to.write(Buffer.from(waiting.splice(0, 1)));
+      if (waiting.length > 0) this.later(3_000, passOne);
+    };
+    if (waiting.length === 0) this.later(3_000, passOne);
+    for (const byte of chunk) waiting.push(byte);
   }
 
   private later(ms: number, work: () => void): void {

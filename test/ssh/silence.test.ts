@@ -1,4 +1,3 @@
-import { EventEmitter } from "node:events";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { systemClock } from "../../main/clock";
 import { watchSilence } from "../../main/ssh/built-in/keepalive";
@@ -8,11 +7,11 @@ afterEach(() => void vi.useRealTimers());
 
 /** For how many seconds a link that answered after these gaps may then be silent. */
 function patienceAfter(gapsSeconds: readonly number[], intervalMs = 5_000): number {
-  const [fakeSocket, giveUp] = [new EventEmitter(), vi.fn<() => void>()];
-  const end = watchSilence(fakeSocket, intervalMs, systemClock, giveUp);
+  const giveUp = vi.fn<() => void>();
+  const { heard, end } = watchSilence(intervalMs, systemClock, giveUp);
   for (const gap of gapsSeconds) {
     vi.advanceTimersByTime(gap * 1_000);
-    fakeSocket.emit("data");
+    heard();
   }
   let seconds = 0;
   for (; giveUp.mock.calls.length === 0 && seconds < 600; seconds += 1) vi.advanceTimersByTime(1_000);

@@ -15,7 +15,7 @@ import type { LoginLimiter } from "../login-limiter";
 import { createHandshakeLog, stopLogging, type HandshakeLog } from "./handshake-log";
 import type { HostKeyCheck } from "../host-keys/host-key-check";
 import { createHostVerifier } from "../host-keys/host-verifier";
-import { keepaliveAmong, socketOf, watchSilence } from "./keepalive";
+import { hearPackets, keepaliveAmong, watchSilence } from "./keepalive";
 import { hearLoginAnswers } from "./login-answers";
 import { createLoginAttempts, type LoginAttempts } from "./login-attempts";
 import { createPausableTimeout, type PausableTimeout } from "./pausable-timeout";
@@ -95,7 +95,9 @@ export async function connect(login: ResolvedLogin, parts: ConnectionParts): Pro
 
 function loseWhenSilent(loss: Loss, client: Client, host: string, { hostCount = 1, clock }: ConnectionParts): void {
   const giveUp = (): void => loss.lose(new SshError("silent", host, { stage: "ssh/stage.keepalive" }));
-  loss.listen(watchSilence(socketOf(client), keepaliveAmong(hostCount).keepaliveInterval, clock, giveUp));
+  const { heard, end } = watchSilence(keepaliveAmong(hostCount).keepaliveInterval, clock, giveUp);
+  loss.listen(end);
+  hearPackets(client, heard);
 }
 
 /** Who makes the login is chosen for the target alone, so what asks for another client names the target, beside the hop that refused. */

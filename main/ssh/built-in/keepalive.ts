@@ -1,4 +1,3 @@
-import type { EventEmitter } from "node:events";
 import type { Client } from "ssh2";
 import type { Clock } from "../../clock";
 
@@ -37,10 +36,14 @@ function suspicion(gapsMs: readonly number[], silentMs: number): number {
 }
 
 /**
- * Calls `giveUp` when a link is silent for longer than its past makes likely: twenty seconds for a steady one that is asked every five. Any byte is
- * a sign of life. Silence is counted in turns of a timer, so a desktop that stood still, and asked nothing, suspects nobody. Gives what ends it.
+ * Calls `giveUp` when a link is silent for longer than its past makes likely: twenty seconds for a steady one that is asked every five. Silence is
+ * counted in turns of a timer, so a desktop that stood still, and asked nothing, suspects nobody.
  */
-export function watchSilence(socket: EventEmitter, intervalMs: number, clock: Clock, giveUp: () => void): () => void {
+export function watchSilence(
+  intervalMs: number,
+  clock: Clock,
+  giveUp: () => void,
+): { readonly heard: () => void; readonly end: () => void } {
   let gapsMs = Array.from({ length: keptGaps }, () => intervalMs);
   let silentMs = 0;
   let notedAt = clock.monotonicMs();
@@ -49,7 +52,7 @@ export function watchSilence(socket: EventEmitter, intervalMs: number, clock: Cl
     if (silentMs >= intervalMs + patienceMs && suspicion(gapsMs, silentMs) > mostSuspicion) giveUp();
   }, intervalMs).unref();
   const heard = (): void => {
-    // Bytes come in bunches; nothing is due sooner than the next question.
+    // Packets come in bunches; nothing is due sooner than the next question.
     if (clock.monotonicMs() - notedAt >= intervalMs) {
       gapsMs = [...gapsMs.slice(1), Math.max(intervalMs, silentMs)];
       notedAt = clock.monotonicMs();
@@ -57,14 +60,13 @@ export function watchSilence(socket: EventEmitter, intervalMs: number, clock: Cl
     silentMs = 0;
     timer.refresh();
   };
-  socket.on("data", heard);
-  return () => {
-    socket.off("data", heard);
-    clearInterval(timer);
-  };
+  return { heard, end: () => clearInterval(timer) };
 }
 
-/** ssh2 tells nobody of the answers to its questions. */
-export function socketOf(client: Client): EventEmitter {
-  return (client as unknown as { readonly _sock: EventEmitter })._sock;
+/** Whole packets are the signs of life: a link that lets a byte through now and then answers nothing. ssh2 tells nobody of them. */
+export function hearPackets(client: Client, heard: () => void): void {
+  const { _protocol: protocol } = client as unknown as { readonly _protocol?: { _onPacket?: () => void } };
+  if (protocol?._onPacket === undefined)
+    throw new TypeError("ssh2 tells of its packets elsewhere; a silent link is known by them");
+  protocol._onPacket = heard;
 }
