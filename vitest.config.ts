@@ -14,6 +14,8 @@ export default defineConfig({
     // Real deadlines pass in these tests; a limit is only there so that a hang ends.
     testTimeout: 120_000,
     hookTimeout: 300_000,
+    // The closing lines quote what a test said, and "{ state: 'refused', …(2) }" tells nobody why.
+    chaiConfig: { truncateThreshold: 2_000 },
     reporters: ["default", new DepthReporter(), new ClosingLineReporter()],
     sequence: { sequencer: LabOrder },
     projects: [

@@ -317,7 +317,11 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
 
   it("live: patroni / synchronous-on: a replica becomes synchronous, and a switchover has no loss to warn of", async () => {
     const first = await wellLeader();
-    mend.push(() => patch(first, { synchronous_mode: null }));
+    mend.push(async () => {
+      await patch(first, { synchronous_mode: null });
+      // The leader learns of it in its next loop. Switched on again before that, it would be seen on, off and on.
+      await console.until((now) => targetsOf(now, "patroni/switchover").length === 2, 60_000);
+    });
     const [before = ""] = others(first);
     expect(await warned("patroni/switchover", before)).toContain("patroni/warning.link-may-break");
     expect(outcome(await console.recover("patroni/synchronous-on", "lab"))).toBe("done");

@@ -22,6 +22,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     start: async () => {
       lab = await startLab("redis-cluster");
       console = openConsole(lab.sshConfigPath);
+      for (const host of all) ids.set(host, (await cli(host, "cluster myid")).trim());
       await lab.run("r1", "for i in $(seq 500); do echo set key:$i $i; done | redis-cli -c >/dev/null");
       // Slow calls are read every half minute. A key of another master's slots would be answered with MOVED, and not be a call.
       await cli("r1", "config set slowlog-log-slower-than 0");
@@ -97,7 +98,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
       logFile: "/var/log/redis/redis-server.log",
       dataDirectory: "/var/lib/redis",
     });
-    for (const { member, settings } of cluster?.members ?? []) ids.set(member, String(settings.nodeId));
+    expect(new Map(cluster?.members.map(({ member, settings }) => [member, settings.nodeId]))).toEqual(ids);
     await console.keep(cluster!, "shop");
   });
 
@@ -417,11 +418,14 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     await onAll("config set cluster-allow-replica-migration no");
     mend.push(() => onAll("config set cluster-allow-replica-migration yes"));
     await cli(replica, `cluster replicate ${ids.get(second) ?? ""}`);
-    const wrong = await console.until((now) => has("ShardWithoutReplica")(now) && !has("ReplicaLinkDown")(now));
-    expect(wrong.findings.find(({ code }) => code === "redis-cluster/ShardWithoutReplica")?.facts).toMatchObject({
-      member: master,
-      spare: second,
-    });
+    mend.push(() => cli(replica, `cluster replicate ${ids.get(master) ?? ""}`));
+    // The other master has one to spare only when the replica has its copy, and the others have heard of it.
+    await console.until(({ findings }) =>
+      findings.some(
+        ({ code, facts }) =>
+          code === "redis-cluster/ShardWithoutReplica" && facts.member === master && facts.spare === second,
+      ),
+    );
     expect(outcome(await console.recover("redis-cluster/move-replica", replica))).toBe("done");
     expect(figure(await console.read(), replica, "master")).toBe(master);
   });
@@ -521,10 +525,8 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     const { master, seen } = await pair();
     const ranges = seen.consistency.maps[0]?.owners.find(({ owner }) => owner === master)?.ranges ?? [];
     expect(ranges.length).toBeGreaterThan(0);
-    await lab.run(
-      master,
-      "for i in $(seq 4000); do echo set data:$i xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx; done | redis-cli >/dev/null",
-    );
+    // The third of these keys that is its own makes 5 MB: more than an empty server holds, and than what scenarios before left on any.
+    await lab.run(master, "for i in $(seq 4000); do echo setrange data:$i 4000 x; done | redis-cli >/dev/null");
     const skewed = await console.until((now) => now.balances[1]?.verdict === "skewed");
     const before = Number(skewed.balances[1]?.skew.state === "known" ? skewed.balances[1].skew.value : 0);
     // Bytes differ from one look to the next; a plan that changed before it was approved is refused, and made anew.
