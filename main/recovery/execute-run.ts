@@ -1,52 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Cluster } from "../../contract/inventory";
 import { redact } from "../../contract/redact";
-import type { RunRecord, RunState, RunStep } from "../../contract/recovery";
+import type { RunRecord, RunStep } from "../../contract/recovery";
 import { sentence, type Sentence } from "../../contract/sentence";
-import type { Condition, Effect } from "../engine/engine";
-import { atOnceOf, endOfWayBack, mustStayDown, stateTakenBack, stepsTakenBack } from "./guards";
-import { fault, judged, judgedAlone, reasonOf, type JudgingParts } from "./judged-look";
+import type { Effect } from "../engine/engine";
+import { atOnceOf, endOfWayBack, mustStayDown, stepsTakenBack } from "./guards";
+import { judged, judgedAlone, reasonOf } from "./judged-look";
+import { abandon, change, cleaned, end, halt, moved, stepAt, stop, tellProgress, withStep } from "./live-run";
+import type { ExecutionParts, LiveRun, WayBack, Work } from "./live-run";
 import type { Look } from "./look";
-import type { Lease, Performed, Performer } from "./ports";
 import { isOwnCommand } from "./own-command";
-import { RecoveryError } from "./recovery-error";
-import { abandonedState, canMove, unsentSkipped, waiting, wasSent } from "./run-state";
-
-export interface ExecutionParts extends JudgingParts {
-  readonly performer: Performer;
-}
-
-/** A run under way. Its record is changed here and nowhere else while it lives, so that no change overwrites another. */
-export interface LiveRun {
-  readonly run: () => RunRecord;
-  /** On disk first, then told. Throws RecoveryError `journal`, and then nothing may be sent. */
-  readonly record: (change: Partial<RunRecord>) => void;
-  /** Told without the disk, when that is all that is left. */
-  readonly tell: (run: RunRecord) => void;
-  readonly isStopAsked: () => boolean;
-}
-
-/** What is to be sent of a run: its steps from `from` on. */
-export interface Work {
-  readonly cluster: Cluster;
-  readonly lease: Lease;
-  readonly from: number;
-  readonly effects: readonly Effect[];
-  readonly isUndo: boolean;
-  readonly goal: readonly Condition[];
-  readonly verifyWithinMs: number;
-  /** The goal must hold for so long. */
-  readonly watchMs: number;
-  /** Steps are taken back at once, because one after them came to nothing; null where it goes ahead, or a person undoes it. */
-  readonly wayBack: WayBack | null;
-}
-
-interface WayBack {
-  /** The step that came to nothing. */
-  readonly from: number;
-  /** For so long it was paused because commands did not leave this desktop. */
-  readonly pausedMs: number;
-}
+import { unsentSkipped, waiting, wasSent } from "./run-state";
+import { followed, perform } from "./send-step";
+import { verify } from "./verify-run";
 
 /** Sends the steps in turn, each once, and judges each by fresh readings; never throws. */
 export async function executeRun(parts: ExecutionParts, live: LiveRun, work: Work): Promise<void> {
@@ -143,11 +108,6 @@ function isStopAsked(live: LiveRun, index: number): boolean {
 function isRefusedAgain(run: RunRecord, { wayBack }: Work, index: number): boolean {
   const [first] = stepsTakenBack({ ...run, ...withStep(run, index, { state: "skipped" }) }, index);
   return wayBack !== null || first?.undo.shown === stepAt(run, index).step.shown;
-}
-
-/** Nothing is unknown, and what took effect stays. */
-function stop(parts: ExecutionParts, live: LiveRun, verdict: Sentence): void {
-  end(parts, live, live.run().steps.some(wasSent) ? "stopped" : "refused", verdict);
 }
 
 const undoneWithinMs = 60_000;
@@ -256,51 +216,6 @@ function isWayBackOver(live: LiveRun, look: Look): boolean {
   return mustStayDown(live.run());
 }
 
-/** A performer that throws has said nothing of what became of the bytes. */
-async function perform(
-  { performer }: ExecutionParts,
-  run: RunRecord,
-  index: number,
-  effect: Effect,
-  leaseId: string,
-): Promise<Performed> {
-  const { step } = stepAt(run, index);
-  const latestAt = (run.steps[index - 1]?.startedAt ?? 0) + (step.withinMs ?? Infinity);
-  try {
-    return await performer.perform(`${run.runId}.${index}`, step, effect, leaseId, latestAt);
-  } catch (error) {
-    return { kind: "unknown", reason: fault(error) };
-  }
-}
-
-/** A command that may take longer is looked at while it runs, */
-const longMs = 10 * 60_000;
-/** so often. */
-const followEveryMs = 10_000;
-/** For a host that is away for longer a person need not wait: the run keeps every other recovery from its cluster. */
-const usualRebootMs = 5 * 60_000;
-
-/** How far a long command has come is told from fresh readings; they decide nothing before its node has told of its end. */
-async function followed(
-  parts: ExecutionParts,
-  live: LiveRun,
-  { cluster }: Work,
-  index: number,
-  performing: Promise<Performed>,
-): Promise<Performed> {
-  const { step } = stepAt(live.run(), index);
-  if (!(step.changes || step.reboots) || step.deadlineMs <= longMs) return performing;
-  const [ended, begunMs] = [performing.then(() => true), parts.clock.monotonicMs()];
-  while (!(await Promise.race([ended, parts.pause(followEveryMs).then(() => false)]))) {
-    if (step.reboots && live.isStopAsked() && parts.clock.monotonicMs() - begunMs > usualRebootMs)
-      return { kind: "unknown", reason: sentence("recovery/not-rebooted", { node: step.node }) };
-    const seen = await judged(parts, cluster, [step]);
-    const waitsFor = seen.kind === "read" ? seen.look.missing(step.postconditions) : null;
-    if (waitsFor !== null) tellProgress(live, index, waitsFor);
-  }
-  return performing;
-}
-
 /** What a command works at is done when it ends, but a server that it started may take so long to serve. */
 const shownWithinMs = 15 * 60_000;
 
@@ -354,124 +269,4 @@ async function judge(
   const verdict = sentence("recovery/effect-not-shown", { node: step.node, forMs: showsMs });
   end(parts, live, "in-doubt", verdict, withStep(live.run(), index, doubt).steps);
   return false;
-}
-
-/** What a step that was sent still waits for. Only told: the journal keeps what became of it, not each look. */
-function tellProgress(live: LiveRun, index: number, waitsFor: Sentence): void {
-  const run = live.run();
-  live.tell({ ...run, ...withStep(run, index, { reason: cleaned(waitsFor) }) });
-}
-
-/** Ends the run where it stands; the steps after it say that they were not sent. */
-function halt(
-  parts: ExecutionParts,
-  live: LiveRun,
-  work: Work,
-  index: number,
-  state: "skipped" | "broken" | "unknown",
-  problem: Sentence,
-  ending: RunState | null = null,
-  output: string | null = null,
-): false {
-  const reason = cleaned(problem);
-  const { steps } = withStep(live.run(), index, { state, endedAt: parts.clock.nowMs(), reason, output });
-  const isOver = state !== "unknown" && mustStayDown({ ...live.run(), steps });
-  const verdict = isOver ? sentence("recovery/way-back-ended") : (reason ?? problem);
-  end(parts, live, ending ?? endingOf(work, state, steps), verdict, steps);
-  return false;
-}
-
-function endingOf(work: Work, state: "skipped" | "broken" | "unknown", steps: readonly RunStep[]): RunState {
-  if (state === "unknown") return "in-doubt";
-  if (state === "broken") return "failed";
-  if (!steps.some(wasSent)) return "refused";
-  return work.isUndo ? "stopped" : "failed";
-}
-
-function end(
-  parts: ExecutionParts,
-  live: LiveRun,
-  state: RunState,
-  verdict: Sentence,
-  steps: readonly RunStep[] = live.run().steps,
-): void {
-  live.record({
-    ...moved(live.run(), state),
-    steps: unsentSkipped(steps),
-    endedAt: parts.clock.nowMs(),
-    verdict,
-    needsAcknowledgement: steps.some(wasSent),
-  });
-}
-
-/** Success is what two looks in a row agree on, and every look between them where it is watched for longer. */
-async function verify(parts: ExecutionParts, live: LiveRun, work: Work): Promise<void> {
-  const until = parts.clock.monotonicMs() + work.verifyWithinMs + work.watchMs;
-  let held = 0;
-  let heldSince = 0;
-  let missing: Sentence = sentence("recovery/not-verified");
-  const sent = live.run().steps.filter(wasSent);
-  do {
-    const seen = await judged(
-      parts,
-      work.cluster,
-      sent.map(({ step }) => step),
-    );
-    if (seen.kind === "elsewhere") return end(parts, live, "in-doubt", sentence("recovery/judged-elsewhere", seen.way));
-    const reason = seen.kind === "unread" ? seen.reason : seen.look.missing(work.goal);
-    held = reason === null ? held + 1 : 0;
-    if (held === 1) heldSince = parts.clock.monotonicMs();
-    missing = reason ?? missing;
-    if (held >= 2 && parts.clock.monotonicMs() - heldSince >= work.watchMs)
-      return end(parts, live, work.isUndo ? stateTakenBack(live.run()) : "done", verified(work));
-    await parts.pause(parts.lookEveryMs);
-  } while (parts.clock.monotonicMs() < until);
-  end(parts, live, "in-doubt", missing);
-}
-
-function verified({ isUndo, wayBack }: Work): Sentence {
-  if (wayBack !== null) return sentence("recovery/taken-back", { step: wayBack.from + 1 });
-  return sentence(isUndo ? "recovery/verified-undone" : "recovery/verified");
-}
-
-/** The journal is gone, or a fault of this code: what is on disk last is what the next start settles, and this tells the same now. */
-function abandon(parts: ExecutionParts, live: LiveRun, problem: Sentence): void {
-  const run = live.run();
-  const state = abandonedState(run);
-  const abandoned = { ...run, state, steps: unsentSkipped(run.steps), endedAt: parts.clock.nowMs(), verdict: problem };
-  try {
-    live.record({ ...abandoned, needsAcknowledgement: run.steps.some(wasSent) });
-  } catch (error) {
-    live.tell({ ...abandoned, verdict: error instanceof RecoveryError ? error.sentence : problem });
-  }
-}
-
-export function moved(run: RunRecord, state: RunState): Pick<RunRecord, "state"> {
-  if (!canMove(run.state, state))
-    throw new RecoveryError("refused", sentence("recovery/move-refused", { from: run.state, to: state }));
-  return { state };
-}
-
-function change(live: LiveRun, index: number, step: Partial<RunStep>): void {
-  live.record(withStep(live.run(), index, step));
-}
-
-export function withStep(run: RunRecord, index: number, change: Partial<RunStep>): Pick<RunRecord, "steps"> {
-  return { steps: run.steps.map((step, at) => (at === index ? { ...step, ...change } : step)) };
-}
-
-function stepAt(run: RunRecord, index: number): RunStep {
-  const step = run.steps[index];
-  if (step === undefined) throw new Error(`the run has no step ${index}`);
-  return step;
-}
-
-/** What a node said may stand in the facts of a sentence. */
-export function cleaned(reason: Sentence | null): Sentence | null {
-  if (reason === null) return null;
-  const facts = Object.entries(reason.facts).map(([name, fact]) => [
-    name,
-    typeof fact === "string" ? redact(fact) : fact,
-  ]);
-  return { code: reason.code, facts: Object.fromEntries(facts) as Sentence["facts"] };
 }

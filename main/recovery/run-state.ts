@@ -65,3 +65,12 @@ export function unsentSkipped(steps: readonly RunStep[]): RunStep[] {
     step.state === "waiting" || step.state === "checking" ? { ...step, state: "skipped" as const } : step,
   );
 }
+
+export function isAtWork({ state }: RunStep): boolean {
+  return state === "sent" || state === "unknown";
+}
+
+/** Hosts where something of a run may still go on. */
+export function stillAtWork(steps: readonly RunStep[]): readonly string[] {
+  return steps.filter(isAtWork).map(({ step }) => step.node);
+}

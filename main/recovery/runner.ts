@@ -1,41 +1,23 @@
 import type { Cluster } from "../../contract/inventory";
-import type { Act, Plan, PlanAnswer, RunRecord, RunStep } from "../../contract/recovery";
-import { sentence, type Sentence, type Code } from "../../contract/sentence";
-import type { Condition } from "../engine/engine";
-import { executeRun, moved, takeBackLeft, type ExecutionParts, type LiveRun, type Work } from "./execute-run";
-import type { Journal } from "./journal";
-import {
-  differenceOf,
-  draftPlan,
-  draftUndo,
-  restOf,
-  runsADay,
-  type Draft,
-  type Drafted,
-  type PlanningParts,
-  type Wish,
-} from "./planning";
+import type { Plan, PlanAnswer, RunRecord } from "../../contract/recovery";
+import { sentence, type Sentence } from "../../contract/sentence";
+import { freshDraft, refuseUnconfirmed, refuseUnrecorded, type Confirmed, type Kept } from "./approval";
+import { executeRun, takeBackLeft } from "./execute-run";
+import { leftMidway, recentOn, restingOf } from "./guards";
+import { clusterOfRun, createDoubts, type DoubtParts } from "./in-doubt";
+import type { LiveRun, Work } from "./live-run";
+import { draftPlan, draftUndo, restOf, runsADay, type Draft, type PlanningParts, type Wish } from "./planning";
 import type { Lease, LeaseHolder, Leases } from "./ports";
-import { byHandOf, leftMidway, recentOn, restingOf, stepsToUndo, undoObstacle } from "./guards";
 import { RecoveryError } from "./recovery-error";
-import { isUnsettled, unsentSkipped, waiting, wasSent } from "./run-state";
-import { interrupted, settled } from "./settle";
+import { openRunBook, type RunBookParts } from "./run-book";
+import { act, recordOf, withUndo, type Approval, type Signer } from "./run-record";
+import { stillAtWork, unsentSkipped, wasSent } from "./run-state";
 
-export interface RunnerParts extends PlanningParts, ExecutionParts {
-  readonly journal: Journal;
-  /** The desktop account that acts. */
-  readonly operator: string;
-  /** The name of its machine, for people at others. */
+export interface RunnerParts extends PlanningParts, RunBookParts, DoubtParts, Signer {
+  /** The name of this machine, for people at others. */
   readonly desktop: string;
   readonly leases: Leases;
   readonly isReadOnly: () => boolean;
-  /** Null when the cluster is no longer in the inventory. */
-  readonly clusterOf: (clusterId: string) => Cluster | null;
-  readonly announce: (run: RunRecord) => void;
-  /** Why this process may not recover, such as a journal that another one writes; null where it may. */
-  readonly barred: Sentence | null;
-  /** No other process can be carrying out a run: what is open in the journal was left by one that is gone. */
-  readonly isAlone: boolean;
 }
 
 export interface Runner {
@@ -81,56 +63,17 @@ export interface Runner {
 
 const keptPlans = 50;
 const giveBackMs = 4_000;
-/** A host is back before its services are. */
-const settleAfterMs = [0, 5_000, 15_000, 60_000];
-
-/** What the person, or who stands in for one, read and typed. */
-interface Confirmed {
-  readonly fingerprint: string;
-  readonly typed: string;
-}
-
-type Approval = Pick<RunRecord, "reason" | "isAutomatic">;
-
-interface Kept {
-  readonly draft: Draft;
-  /** Plans again from fresh readings, which must still show what the plan that was read rests on. */
-  readonly again: (restsOn: readonly Condition[]) => Promise<Drafted>;
-}
 
 export function createRunner(parts: RunnerParts): Runner {
   const plans = new Map<string, Kept>();
   const underWay = new Map<string, { stopAsked: boolean }>();
   const carried = new Map<string, Promise<void>>();
   const beginning = new Set<string>();
-  const settling = new Set<string>();
   /** Runs that have their hosts, or are about to. */
   const holding = new Set<string>();
-  const { journal } = parts;
-  const left = parts.isAlone ? interrupted(journal.runs(), parts.clock.nowMs()) : [];
-  const barred = parts.barred ?? problemOf(() => left.forEach((run) => journal.write(run)));
-  /** Where the journal cannot be written, what became of the runs that were left open is told all the same. */
-  const unwritten = new Map(barred === null ? [] : left.map((run) => [run.runId, run]));
-
-  const allRuns = (): readonly RunRecord[] => journal.runs().map((run) => unwritten.get(run.runId) ?? run);
-  const rawRunsOf = (clusterId: string): readonly RunRecord[] => allRuns().filter((run) => run.clusterId === clusterId);
-  const presented = (run: RunRecord): RunRecord => ({
-    ...run,
-    undoObstacle: barred ?? undoObstacle(run, rawRunsOf(run.clusterId), parts.clock.nowMs()),
-    byHand: byHandOf(run),
-  });
-  const runsOf = (clusterId: string): readonly RunRecord[] => rawRunsOf(clusterId).map(presented);
-  const write = (run: RunRecord): RunRecord => {
-    const told = presented(run);
-    journal.write(told);
-    parts.announce(told);
-    return told;
-  };
-
-  function act(kind: Act["kind"], note: string, fingerprint: string | null = null): Act {
-    const { clock, operator } = parts;
-    return { kind, operator, at: clock.nowMs(), monotonicMs: Math.round(clock.monotonicMs()), fingerprint, note };
-  }
+  const book = openRunBook(parts);
+  const { left, barred, allRuns, rawRunsOf, presented, runsOf, write, runNamed, openRun } = book;
+  const { resolve, told, hostIsBack } = createDoubts(parts, book);
 
   function mayAct(clusterId: string): void {
     const reason = barred ?? (parts.isReadOnly() ? sentence("recovery/read-only") : parts.trust.doubt(clusterId));
@@ -160,7 +103,7 @@ export function createRunner(parts: RunnerParts): Runner {
 
   async function approve(
     planId: string,
-    { fingerprint, typed }: Confirmed,
+    confirmed: Confirmed,
     by: Approval,
     mayStillBegin = (): boolean => true,
   ): Promise<RunRecord> {
@@ -169,7 +112,7 @@ export function createRunner(parts: RunnerParts): Runner {
     const { plan, cluster } = kept.draft;
     const { clusterId } = cluster;
     mayAct(clusterId);
-    refuseUnconfirmed(parts, kept.draft, fingerprint, typed);
+    refuseUnconfirmed(kept.draft, confirmed, parts.clock.nowMs());
     if (beginning.has(clusterId)) throw new RecoveryError("refused", sentence("recovery/another-run"));
     const others = rawRunsOf(clusterId).filter(({ runId }) => runId !== plan.undoes);
     const resting = restingOf(others, parts.clock.nowMs());
@@ -182,12 +125,15 @@ export function createRunner(parts: RunnerParts): Runner {
     try {
       // First of all, so that what is read and judged now cannot be changed by another desktop before the first step.
       lease = await leaseFor(kept.draft, runId, by);
-      const [fresh] = await Promise.all([freshDraft(kept), refuseUnrecorded(parts, kept.draft)]);
+      const [fresh] = await Promise.all([freshDraft(kept), refuseUnrecorded(parts.performer, kept.draft)]);
       mayAct(clusterId);
       // Asked last of all: what came before took seconds.
       if (!mayStillBegin()) throw new RecoveryError("refused", sentence("recovery/no-longer-wanted"));
-      const run =
-        plan.undoes === null ? begun(fresh, runId, lease, by) : beginUndo(fresh, plan.undoes, lease, by.reason);
+      const run = write(
+        plan.undoes === null
+          ? { ...recordOf(parts, fresh, runId, by), lease: lease.reach, leaseId: lease.id }
+          : withUndo(parts, runNamed(runId), fresh, lease, by.reason),
+      );
       start(fresh, run, lease, plan.undoes !== null);
       return run;
     } catch (error) {
@@ -221,63 +167,10 @@ export function createRunner(parts: RunnerParts): Runner {
     if (!("refused" in taken)) return taken;
     const verdict = taken.refused;
     if (plan.undoes === null) {
-      const run = recordOf({ plan, cluster }, runId, by);
+      const run = recordOf(parts, { plan, cluster }, runId, by);
       write({ ...run, state: "refused", steps: unsentSkipped(run.steps), endedAt: parts.clock.nowMs(), verdict });
     }
     throw new RecoveryError("refused", verdict);
-  }
-
-  function begun(draft: Draft, runId: string, { reach, id }: Lease, by: Approval): RunRecord {
-    return write({ ...recordOf(draft, runId, by), lease: reach, leaseId: id });
-  }
-
-  function recordOf({ plan, cluster }: Pick<Draft, "plan" | "cluster">, runId: string, by: Approval): RunRecord {
-    return {
-      runId,
-      clusterId: cluster.clusterId,
-      clusterName: cluster.name,
-      action: plan.action,
-      target: plan.target,
-      risk: plan.risk,
-      state: "approved",
-      fingerprint: plan.fingerprint,
-      // Who acted, and on whose word.
-      operator: by.isAutomatic === true ? `Evenkeel (${parts.operator})` : parts.operator,
-      ...by,
-      approvedAt: parts.clock.nowMs(),
-      endedAt: null,
-      lease: null,
-      leaseId: null,
-      origin: plan.assumptions,
-      goal: plan.goal,
-      ...(plan.rolling !== undefined && { rolling: plan.rolling }),
-      steps: plan.steps.map((step) => ({ ...waiting, step, undoes: null })),
-      acts: [act("approved", by.reason, plan.fingerprint)],
-      verdict: null,
-      wayBackEndedBy: null,
-      undoObstacle: null,
-      byHand: null,
-      needsAcknowledgement: false,
-      acknowledgement: null,
-    };
-  }
-
-  function beginUndo({ plan }: Draft, runId: string, { reach, id }: Lease, reason: string): RunRecord {
-    const run = runNamed(runId);
-    const taken = stepsToUndo(run);
-    const steps = plan.steps.map((step, at) => ({ ...waiting, step, undoes: taken[at]?.index ?? null }));
-    return write({
-      ...run,
-      ...moved(run, "undoing"),
-      steps: [...run.steps, ...steps],
-      acts: [...run.acts, act("undo-approved", reason, plan.fingerprint)],
-      lease: reach,
-      leaseId: id,
-      endedAt: null,
-      verdict: null,
-      needsAcknowledgement: false,
-      acknowledgement: null,
-    });
   }
 
   function start(draft: Draft, run: RunRecord, lease: Lease, isUndo: boolean): void {
@@ -336,38 +229,6 @@ export function createRunner(parts: RunnerParts): Runner {
     await carryOut(run, lease, (live) => takeBackLeft(parts, live, { cluster, lease }, at));
   }
 
-  function runNamed(runId: string): RunRecord {
-    const run = allRuns().find((one) => one.runId === runId);
-    if (run === undefined) throw new RecoveryError("not-found", sentence("recovery/run-unknown"));
-    return run;
-  }
-
-  function openRun(clusterId: string): RunRecord | null {
-    return runsOf(clusterId).find(isUnsettled) ?? null;
-  }
-
-  async function resolve(runId: string, acts: readonly Act[]): Promise<RunRecord> {
-    const run = runNamed(runId);
-    if (run.state !== "in-doubt") return presented(run);
-    if (barred !== null) throw new RecoveryError("refused", barred);
-    const change = await settled(parts, clusterOfRun(run), run);
-    const now = runNamed(runId);
-    // Settled twice at once: the second has nothing left to say.
-    if (now.state !== "in-doubt") return presented(now);
-    return write({ ...now, ...change, acts: [...now.acts, ...acts] });
-  }
-
-  /** What was on its way when the app died its node tells, once it has ended; one that never came is withdrawn there. */
-  async function told(runId: string): Promise<RunRecord> {
-    const atWork = runNamed(runId).steps.filter(isAtWork);
-    const until = parts.clock.monotonicMs() + Math.max(0, ...atWork.map(({ step }) => step.deadlineMs));
-    for (;;) {
-      const run = await resolve(runId, []).catch(() => runNamed(runId));
-      if (run.state !== "in-doubt" || parts.clock.monotonicMs() > until) return run;
-      await parts.pause(parts.lookEveryMs);
-    }
-  }
-
   /** Its hosts may have got other logins since a plan was read; planned with these, the plan comes out different and is refused. */
   function clusterNow({ clusterId, name }: Cluster): Cluster {
     const now = parts.clusterOf(clusterId);
@@ -375,25 +236,18 @@ export function createRunner(parts: RunnerParts): Runner {
     return now;
   }
 
-  function clusterOfRun(run: RunRecord): Cluster {
-    const cluster = parts.clusterOf(run.clusterId);
-    if (cluster === null)
-      throw new RecoveryError("not-found", sentence("recovery/cluster-gone", { name: run.clusterName }));
-    return cluster;
-  }
-
   return {
     plan: (cluster, action, target, command = "") => plan(cluster, { action, target, command, leftOut: [] }),
     planRest: async (runId) => {
       const run = runNamed(runId);
       const rest = restOf(run, rawRunsOf(run.clusterId));
-      return "code" in rest ? { state: "refused", objections: [rest] } : plan(clusterOfRun(run), rest);
+      return "code" in rest ? { state: "refused", objections: [rest] } : plan(clusterOfRun(parts, run), rest);
     },
     planUndo: async (runId) => {
-      const { clusterId } = clusterOfRun(runNamed(runId));
+      const { clusterId } = clusterOfRun(parts, runNamed(runId));
       mayAct(clusterId);
       return keep((restsOn) =>
-        draftUndo(parts, clusterOfRun(runNamed(runId)), runNamed(runId), rawRunsOf(clusterId), restsOn),
+        draftUndo(parts, clusterOfRun(parts, runNamed(runId)), runNamed(runId), rawRunsOf(clusterId), restsOn),
       );
     },
     approve: (planId, fingerprint, typed, reason) => approve(planId, { fingerprint, typed }, { reason }),
@@ -421,87 +275,27 @@ export function createRunner(parts: RunnerParts): Runner {
       if (asked.stopAsked) return presented(run);
       // Before the disk: a journal that cannot be written must not keep a person from stopping.
       asked.stopAsked = true;
-      return write({ ...run, acts: [...run.acts, act("stop-asked", "")] });
+      return write({ ...run, acts: [...run.acts, act(parts, "stop-asked", "")] });
     },
-    resolve: (runId) => resolve(runId, [act("settle-asked", "")]),
-    hostIsBack: async (clusterId) => {
-      if (barred !== null || settling.has(clusterId)) return;
-      settling.add(clusterId);
-      try {
-        for (const pauseMs of settleAfterMs) {
-          if (pauseMs > 0) await parts.pause(pauseMs);
-          const run = openRun(clusterId);
-          if (run === null || !isUnsettled(await resolve(run.runId, []))) return;
-        }
-      } finally {
-        settling.delete(clusterId);
-      }
-    },
+    resolve: (runId) => resolve(runId, [act(parts, "settle-asked", "")]),
+    hostIsBack,
     acknowledge: (runId, note) => {
       const run = runNamed(runId);
       if (barred !== null) throw new RecoveryError("refused", barred);
       if (run.endedAt === null) throw new RecoveryError("refused", sentence("recovery/not-ended"));
-      const acts = [...run.acts, act("acknowledged", note)];
+      const acts = [...run.acts, act(parts, "acknowledged", note)];
       return write({ ...run, needsAcknowledgement: false, acknowledgement: note, acts });
     },
     runs: runsOf,
     openRun,
     isUnderWay: (clusterId) => beginning.has(clusterId) || openRun(clusterId) !== null,
     barred: () => barred,
-    journalHead: () => journal.head(),
-    journalProblem: () => journal.problem(),
+    journalHead: () => parts.journal.head(),
+    journalProblem: () => parts.journal.problem(),
     takeUpLeft: async () => {
       if (barred === null)
         await Promise.all(left.filter(({ steps }) => steps.some(({ step }) => step.takesBack)).map(takeUp));
     },
     dropPlans: () => plans.clear(),
   };
-}
-
-function isAtWork({ state }: RunStep): boolean {
-  return state === "sent" || state === "unknown";
-}
-
-/** Hosts where something of a run may still go on. */
-function stillAtWork(steps: readonly RunStep[]): readonly string[] {
-  return steps.filter(isAtWork).map(({ step }) => step.node);
-}
-
-/** Why the journal could not be written; null when it was. */
-function problemOf(write: () => void): Sentence | null {
-  try {
-    write();
-    return null;
-  } catch (error) {
-    if (error instanceof RecoveryError) return error.sentence;
-    throw error;
-  }
-}
-
-function refuseUnconfirmed(parts: RunnerParts, { plan }: Draft, fingerprint: string, typed: string): void {
-  const refuse = (code: Code): never => {
-    throw new RecoveryError("refused", sentence(code));
-  };
-  if (plan.fingerprint !== fingerprint) refuse("recovery/not-this-plan");
-  if (parts.clock.nowMs() > plan.expiresAt || parts.clock.nowMs() < plan.madeAt) refuse("recovery/plan-expired");
-  if (plan.confirmation.kind === "type" && typed !== plan.confirmation.text) refuse("recovery/not-confirmed");
-}
-
-/** A node that cannot record a command refuses it: known before the first step, or the cluster would be left between two. */
-async function refuseUnrecorded({ performer }: RunnerParts, { plan }: Draft): Promise<void> {
-  const remembered = new Map(plan.steps.filter(({ isRemembered }) => isRemembered).map((step) => [step.node, step]));
-  const reasons = await Promise.all([...remembered.values()].map((step) => performer.whyNoRecord(step)));
-  const reason = reasons.find((one) => one !== null);
-  if (reason !== undefined) throw new RecoveryError("refused", reason);
-}
-
-/** The same plan from fresh readings, or what has changed since it was read. */
-async function freshDraft(kept: Kept): Promise<Draft> {
-  const { plan } = kept.draft;
-  const fresh = await kept.again(plan.assumptions);
-  if ("objections" in fresh)
-    throw new RecoveryError("refused", fresh.objections[0] ?? sentence("recovery/nothing-to-do"));
-  const difference = differenceOf(plan, fresh.draft.plan);
-  if (difference !== null) throw new RecoveryError("refused", difference);
-  return fresh.draft;
 }

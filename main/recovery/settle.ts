@@ -4,7 +4,7 @@ import type { RunRecord, RunStep } from "../../contract/recovery";
 import { sentence, type Sentence } from "../../contract/sentence";
 import { endOfWayBack, stateTakenBack, stepsToUndo } from "./guards";
 import { lookAt, type Look } from "./look";
-import { cleaned, moved, type ExecutionParts } from "./execute-run";
+import { cleaned, moved, type ExecutionParts } from "./live-run";
 import { isOwnCommand } from "./own-command";
 import type { Performed } from "./ports";
 import { abandonedState, isOpen, isUndoing, unsentSkipped, wasSent } from "./run-state";
