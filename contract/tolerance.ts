@@ -29,5 +29,7 @@ export const ifGoneSchema = z.object({
   notes: z.array(sentenceSchema).optional(),
   /** The recovery that would then be needed. */
   action: z.string().optional(),
+  /** What that would lose now; left out where it is not known, and where only a person may start it. */
+  lossBytes: z.number().optional(),
 });
 export type IfGone = z.infer<typeof ifGoneSchema>;

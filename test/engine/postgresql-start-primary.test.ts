@@ -8,6 +8,7 @@ import type { Condition, Engine, MemberReadings } from "../../main/engine/engine
 import type { Liveness } from "../../main/engine/postgresql/on-disk";
 import { historyScript, parseControlFile, parseHistory } from "../../main/engine/postgresql/on-disk";
 import { postgresqlProbes, type PostgresqlProbes, type ServerState } from "../../main/engine/postgresql/probes";
+import { failover } from "../../main/engine/postgresql/recovery/failover";
 import { postgresqlJudges } from "../../main/engine/postgresql/recovery/judges";
 import { startPrimary } from "../../main/engine/postgresql/recovery/start-primary";
 import { postgresqlSettings } from "../../main/engine/postgresql/settings";
@@ -242,6 +243,28 @@ it("the latest timeline of a server is read from its history files, and is none 
   } finally {
     rmSync(data, { recursive: true });
   }
+});
+
+describe("a failover in place of that start", () => {
+  const planned = (members: Members): readonly unknown[] => {
+    const { risk, warnings } = failover.plan(snapshotServers(members), "pg-2");
+    return [risk, ...warnings.filter(({ code }) => /lacks|slots-of-others/.test(code)).map(({ facts }) => facts)];
+  };
+
+  it("says how much is certainly lost where the standby lacks the last checkpoint, and is a person's risk", () => {
+    expect(planned(killed)).toEqual([undefined]);
+    expect(planned(closing(killed, { checkpointBytes: receivedBytes + 2 ** 30 }))).toEqual([
+      "R3",
+      { member: "pg-2", primary: "pg-1", bytes: expect.closeTo(2 ** 30, -4) as number },
+    ]);
+  });
+
+  it("is a person's risk too beside a slot that no known standby uses", () => {
+    expect(planned(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] }))).toEqual([
+      "R3",
+      { primary: "pg-1", slots: "slot_far_away" },
+    ]);
+  });
 });
 
 it("a control file tells whose data a server holds", () => {

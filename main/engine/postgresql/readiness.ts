@@ -3,6 +3,7 @@ import type { IfGone } from "../../../contract/tolerance";
 import { lossOf } from "../shared/succession";
 import { failover } from "./recovery/failover";
 import { serverIn } from "./recovery/judges";
+import { slotsOfOthers } from "./recovery/other-slots";
 import { receivedBytes, solePrimary, upstreamOf, type Server, type ServersSnapshot } from "./snapshot";
 
 /** What the failover behind the button would say if the primary had just died, and the `ended` servers with it. */
@@ -20,14 +21,16 @@ export function failoverForetold(
   }
   // What it has received is not lost, replayed or not.
   const [written, received] = [solePrimary(snapshot)?.standing.state.writeBytes ?? null, receivedBytes(heir)];
+  const lossBytes = written === null || received === null ? null : Math.max(0, written - received);
   const isRisky = failover.plan(then, heir.member).risk === "R3";
   return {
     level: "watch",
     outcome: sentence("postgresql/gone.by-hand", { heir: heir.member }),
     action: failover.action,
+    ...(!isRisky && lossBytes !== null && { lossBytes }),
     notes: [
-      lossOf("postgresql", [written === null || received === null ? null : written - received]),
-      ...(isRisky ? [sentence("postgresql/gone.risky")] : []),
+      lossOf("postgresql", [lossBytes]),
+      ...(isRisky ? [sentence("postgresql/gone.risky"), ...slotsOfOthers(then, primary).warnings] : []),
     ],
   };
 }

@@ -6,7 +6,6 @@ import {
   receivedBytes,
   standbysOf,
   upstreamOf,
-  usedSlot,
   wasStandby,
   whyPrimaryElsewhere,
   type Server,
@@ -16,9 +15,10 @@ import { managersBeside, managersNotSeen } from "./beside-managers";
 import { objectionsToStart } from "./joining";
 import { holds, layoutOf, serverIn } from "./judges";
 import { lostPrimary, namesOf, undeterminedBeside } from "./lost-primary";
+import { slotsOfOthers } from "./other-slots";
 import { whyReplaced } from "./replaced";
 import { lockCommands } from "./start-lock";
-import { slotNameOf, startServer } from "./steps";
+import { startServer } from "./steps";
 
 /** One that crashed recovers first. For longer a run must not stand in the way of a failover; the server goes on all the same. */
 const recoverMs = 180_000;
@@ -51,12 +51,11 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
     const nobodyElse = [holds.unlocked(member), holds.noOtherPrimary(member), holds.notReplaced(member)];
     const beside = managersBeside(snapshot);
     const slots = slotsOfOthers(snapshot, target);
-    const mayFollow = sentence("postgresql/warning.slots-of-others", { primary: member, slots: slots.join(", ") });
     return {
       steps: [startServer(target, nobodyElse, [holds.solePrimary(member)], recoverMs)],
       warnings: [
         ...beside.warnings,
-        ...(slots.length === 0 ? [] : [mayFollow]),
+        ...slots.warnings,
         target.controlFile.kind === "value" && target.controlFile.value.isShutDown
           ? sentence("postgresql/warning.was-shut-down", { primary: member })
           : sentence("postgresql/warning.recovers-first", { primary: member }),
@@ -67,7 +66,7 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
         holds.solePrimary(member),
         ...followersOf(snapshot, target).map((one) => holds.streams({ member: one.member, primary: member })),
       ],
-      ...((beside.risk !== undefined || slots.length > 0) && { risk: "R3" }),
+      ...((beside.risk ?? slots.risk) !== undefined && { risk: "R3" }),
     };
   },
 };
@@ -104,13 +103,6 @@ function objectionsTo(snapshot: ServersSnapshot, last: Server): readonly Sentenc
       : []),
     ...(replaced === null ? [] : [replaced]),
   ];
-}
-
-/** A standby that is not kept here may have been promoted, and a slot that it used is all that tells of it. */
-function slotsOfOthers({ servers }: ServersSnapshot, { liveness }: Server): readonly string[] {
-  const known = new Set(servers.flatMap((server) => [usedSlot(server), slotNameOf(server)]));
-  const kept = liveness.kind === "value" && liveness.value.kind === "not-running" ? liveness.value.keptSlots : [];
-  return kept.filter((name) => !known.has(name));
 }
 
 /** Standbys that received from it up to its end: they have more than its last checkpoint. Others may have been broken for long. */
