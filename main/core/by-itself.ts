@@ -6,6 +6,7 @@ import { sentence, type Sentence } from "../../contract/sentence";
 import type { Clock } from "../clock";
 import type { HowEnded } from "../engine/shared/how-ended";
 import { isCertainlyOver, stoppedIn, whyHeld, wishOf, type Wish } from "../recovery/by-itself";
+import { readyAfter, type Ready } from "../recovery/ready";
 import type { Runner } from "../recovery/runner";
 import type { AuditLog } from "../store/audit-log";
 
@@ -27,8 +28,8 @@ export interface ByItselfParts {
   /** Why it begins, for the journal. */
   readonly reasonOf: (wish: Wish) => string;
   readonly upcoming: (clusterId: string, upcoming: Upcoming | null) => void;
-  /** What a person is called for: before it begins, and what it came to. `isUrgent`: also in quiet hours. */
-  readonly call: (cluster: Cluster, what: Sentence, isUrgent: boolean) => void;
+  /** What a person is called for: before it begins, that it does not after all, and what it came to. `isUrgent`: also in quiet hours. */
+  readonly call: (cluster: Cluster, what: readonly Sentence[], isUrgent: boolean) => void;
 }
 
 /** Starts recoveries that a person allowed to start by themselves, through the same runner as a person's. */
@@ -49,6 +50,8 @@ export interface ByItself {
 const noticeMs = 30_000;
 /** While there are two primaries every second may split the data. */
 const fenceNoticeMs = 5_000;
+/** A notice lapses where nothing could begin for so long after its time. */
+const lapseMs = 30_000;
 /** After a refusal: what was read may have been of a moment. After each further one it is twice as long. */
 const againMs = 60_000;
 const mostDoublings = 5;
@@ -60,8 +63,8 @@ interface Watched {
   readonly wish: Wish;
   startsAt: number;
   heldBy: Sentence | null;
-  /** Where it was refused last: held back, or without a plan, it is announced anew once it may begin; where only the approval failed it is not. */
-  refusedAt: "look" | "plan" | "approval" | null;
+  /** What must be in order before notice is given, anew after each refusal; null while a notice stands. */
+  noticeAfter: "look" | "plan" | null;
   refusals: number;
   isBusy: boolean;
   /** Nothing more is done for this wish: it was, or a person said no. */
@@ -75,10 +78,11 @@ interface Watched {
 export function createByItself(parts: ByItselfParts): ByItself {
   const { clock, runner } = parts;
   const watched = new Map<string, Watched>();
-  /** Runs that began here and have not ended. */
-  const underWay = new Set<string>();
+  const ready = new Map<string, Ready | null>();
+  /** By run, what began here and has not ended. */
+  const underWay = new Map<string, Wish>();
   /** By cluster, what did not help or is a person's, until all is over: then what helps next may begin. */
-  const passedOver = new Map<string, Set<string>>();
+  const passedOver = new Map<string, readonly Wish[]>();
   /** What went wrong with the record, which a person is told once. */
   let unwritten: string | null = null;
 
@@ -110,37 +114,41 @@ export function createByItself(parts: ByItselfParts): ByItself {
     return last?.what === "stopped" && clock.nowMs() - last.at < refusedMs;
   }
 
-  function begins(cluster: Cluster, wish: Wish): void {
+  function begins(cluster: Cluster, wish: Wish): Watched {
     const isRefused = wasRefused(cluster, wish);
     if (!isRefused) note(cluster, wish, "announced", null);
     const now: Watched = {
-      ...{ wish, startsAt: 0, heldBy: null, refusedAt: null, refusals: 0, isBusy: false, runId: null, isMissed: false },
+      ...{ wish, startsAt: 0, heldBy: null, refusals: 0, isBusy: false, runId: null, isMissed: false },
+      noticeAfter: "look",
       end: isRefused ? "refused" : null,
     };
     watched.set(cluster.clusterId, now);
-    if (!isRefused) giveNotice(cluster, now);
+    return now;
   }
 
   function giveNotice(cluster: Cluster, now: Watched): void {
     const afterMs = now.wish.kind === "fence" ? fenceNoticeMs : noticeMs;
-    Object.assign(now, { startsAt: clock.nowMs() + afterMs, heldBy: null, refusedAt: null });
+    Object.assign(now, { startsAt: clock.nowMs() + afterMs, heldBy: null, noticeAfter: null });
     if (now.wish.mode === "on")
-      parts.call(cluster, sentence("request/by-itself-soon", { ...actOf(now.wish), afterMs }), false);
+      parts.call(cluster, [sentence("request/by-itself-soon", { ...actOf(now.wish), afterMs })], false);
     tell(cluster.clusterId);
   }
 
-  function hold(cluster: Cluster, now: Watched, at: NonNullable<Watched["refusedAt"]>, reason: Sentence): void {
+  function hold(cluster: Cluster, now: Watched, at: NonNullable<Watched["noticeAfter"]>, reason: Sentence): void {
     // A person's no stands, whatever else is said after it.
     if (now.end !== null) return;
-    now.refusedAt = at;
+    // Who was told that it is about to be done may have gone back to sleep.
+    if (now.noticeAfter === null && now.wish.mode === "on")
+      parts.call(cluster, [sentence("request/by-itself-waits", actOf(now.wish)), reason], false);
+    now.noticeAfter = at;
     if (JSON.stringify(reason) === JSON.stringify(now.heldBy)) return;
     now.heldBy = reason;
     tell(cluster.clusterId);
     note(cluster, now.wish, at === "look" ? "held" : "refused", reason);
   }
 
-  function passOver(clusterId: string, { action, target }: Pick<Wish, "action" | "target">): void {
-    passedOver.set(clusterId, new Set([...(passedOver.get(clusterId) ?? []), `${action} ${target}`]));
+  function passOver(clusterId: string, wish: Wish): void {
+    passedOver.set(clusterId, [...(passedOver.get(clusterId) ?? []), wish]);
   }
 
   /** What somebody stopped is left alone: it may be a colleague's maintenance, also where another would only take its place. */
@@ -168,7 +176,7 @@ export function createByItself(parts: ByItselfParts): ByItself {
       passOver(clusterId, wish);
       return refuse(forPerson);
     }
-    if (now.refusedAt === "plan") return giveNotice(cluster, now);
+    if (now.noticeAfter === "plan") return giveNotice(cluster, now);
     /** Permission, the switch for all and a person's no count until the first command. */
     const mayStillBegin = (): boolean => {
       const kept = parts.clusterOf(clusterId);
@@ -180,9 +188,9 @@ export function createByItself(parts: ByItselfParts): ByItself {
       try {
         const { runId } = await runner.approveByItself(answer.plan, parts.reasonOf(wish), mayStillBegin);
         now.runId = runId;
-        underWay.add(runId);
+        underWay.set(runId, wish);
       } catch (error) {
-        return hold(cluster, now, "approval", parts.spoken(error));
+        return refuse(parts.spoken(error));
       }
     }
     now.end = "acted";
@@ -204,28 +212,35 @@ export function createByItself(parts: ByItselfParts): ByItself {
       watched.delete(cluster.clusterId);
       return tell(cluster.clusterId);
     }
-    if (!isCertainlyOver(assessment, now.wish)) return;
+    if (now.end === null && cluster.automatic?.[now.wish.kind] !== now.wish.mode) return forget(cluster, now);
+    if (!isCertainlyOver(assessment, now.wish)) {
+      const isLapsed = now.noticeAfter === null && clock.nowMs() > now.startsAt + lapseMs;
+      return isLapsed ? hold(cluster, now, "look", sentence("recovery/held.in-doubt")) : undefined;
+    }
     if (now.isMissed) forget(cluster, now);
     now.isMissed = true;
   }
 
   async function look(cluster: Cluster, assessment: Assessment): Promise<void> {
     const { clusterId, automatic } = cluster;
-    const passed = passedOver.get(clusterId);
-    const isPassedOver = (action: string, target: string): boolean => passed?.has(`${action} ${target}`) === true;
+    // A run may end badly after its wish was forgotten.
+    if (!watched.has(clusterId) && passedOver.get(clusterId)?.every((one) => isCertainlyOver(assessment, one)))
+      passedOver.delete(clusterId);
+    const isPassedOver = (action: string, target: string): boolean =>
+      (passedOver.get(clusterId) ?? []).some((one) => one.action === action && one.target === target);
     const wish = parts.isOff() ? null : wishOf(assessment, automatic ?? {}, isPassedOver);
     const before = watched.get(clusterId);
     if (before?.isBusy === true) return;
     if (before !== undefined) follow(cluster, assessment, wish, before);
     if (wish === null) return;
-    const now = watched.get(clusterId);
-    if (now === undefined) return begins(cluster, wish);
+    const now = watched.get(clusterId) ?? begins(cluster, wish);
     if (now.end !== null) return;
     const nowMs = clock.nowMs();
-    const held = whyHeld(wish, { assessment, fleet: parts.fleet(), runs: runner.runs(clusterId), nowMs });
+    const around = { assessment, fleet: parts.fleet(), runs: runner.runs(clusterId), nowMs };
+    const held = whyHeld(wish, { ...around, ready: ready.get(clusterId) ?? null });
     if (held !== null) return hold(cluster, now, "look", held);
     // Whoever could not say no while nothing was to begin gets the time for it.
-    if (now.refusedAt === "look") return giveNotice(cluster, now);
+    if (now.noticeAfter === "look") return giveNotice(cluster, now);
     if (nowMs < now.startsAt) return;
     now.isBusy = true;
     try {
@@ -241,22 +256,25 @@ export function createByItself(parts: ByItselfParts): ByItself {
     seen: async (assessment) => {
       const cluster = parts.clusterOf(assessment.clusterId);
       if (cluster === null) return void watched.delete(assessment.clusterId);
+      ready.set(cluster.clusterId, readyAfter(ready.get(cluster.clusterId) ?? null, assessment));
       try {
         await look(cluster, assessment);
       } catch (error) {
         // Only the record throws here: without it nothing begins.
         const reason = parts.spoken(error);
-        if (reason.code !== unwritten) parts.call(cluster, reason, true);
+        if (reason.code !== unwritten) parts.call(cluster, [reason], true);
         unwritten = reason.code;
       }
     },
     told: (run) => {
       const cluster = parts.clusterOf(run.clusterId);
-      if (run.endedAt === null || !underWay.delete(run.runId) || cluster === null) return;
+      const wish = underWay.get(run.runId);
+      if (run.endedAt === null || wish === undefined || cluster === null) return;
+      underWay.delete(run.runId);
       const isDone = run.state === "done";
-      if (!isDone) passOver(run.clusterId, run);
+      if (!isDone) passOver(run.clusterId, wish);
       const code = isDone ? "request/by-itself-done" : "request/by-itself-not-done";
-      parts.call(cluster, sentence(code, actOf(run)), !isDone);
+      parts.call(cluster, [sentence(code, actOf(run))], !isDone);
     },
     distrust: () => {
       for (const [clusterId, now] of watched)

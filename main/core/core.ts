@@ -320,7 +320,7 @@ export function createCore(parts: CoreParts): Core {
     upcoming: (clusterId, upcoming) => announce("automatic:changed", { clusterId, upcoming }),
     call: ({ clusterId, name }, what, isUrgent) => {
       const { language, notifies } = preferences.read();
-      const body = say(catalogues[language], language, what);
+      const body = what.map((one) => say(catalogues[language], language, one)).join(" ");
       const isCalled = isUrgent ? notifies !== false : !isQuiet() && !isMuted(clusterId);
       if (isCalled) announce("alarm:raised", { clusterId, kind: "by-itself", title: name, body });
     },

@@ -5,6 +5,7 @@ import { levelNow } from "../../contract/level";
 import type { RecoveryOffer, RunRecord } from "../../contract/recovery";
 import { sentence, type Sentence } from "../../contract/sentence";
 import { restingOf } from "./guards";
+import { whyNotReady, type Ready } from "./ready";
 
 /** What is to be done by itself, and the finding it answers. */
 export type Wish = Pick<Upcoming, "action" | "target" | "mode"> & {
@@ -52,13 +53,14 @@ interface Around {
   readonly fleet: readonly ClusterSummary[];
   /** Of this cluster. */
   readonly runs: readonly RunRecord[];
+  readonly ready: Ready | null;
   readonly nowMs: number;
 }
 
 /** Pure. Why nothing may start by itself on a cluster now, though it would help; null where it may. */
 export function whyHeld(
-  { finding }: Pick<Wish, "finding">,
-  { assessment, fleet, runs, nowMs }: Around,
+  { kind, finding }: Pick<Wish, "kind" | "finding">,
+  { assessment, fleet, runs, ready, nowMs }: Around,
 ): Sentence | null {
   const { clusterId, nodes, findings } = assessment;
   const maintained = findings.find(({ code }) => code === "assess/InMaintenance");
@@ -68,6 +70,9 @@ export function whyHeld(
 
   const members = stoppedIn(assessment);
   if (members.length > 1) return sentence("recovery/held.several-down", { members: members.join(", ") });
+
+  const unready = kind === "fail-over" ? whyNotReady(ready, finding) : null;
+  if (unready !== null) return unready;
 
   const others = fleet
     .filter((one) => one.clusterId !== clusterId && wentDownWith(one, finding, nowMs))

@@ -32,9 +32,12 @@ it("puts aside what is found of a host that somebody works on, and tells what it
     level: "watch",
     facts: { node: "z3", count: 1, reason: "kernel update" },
   });
-  expect(whyHeld({ finding: seen.findings[0]! }, { assessment: seen, fleet: [], runs: [], nowMs: 0 })?.code).toBe(
-    "recovery/held.maintenance",
-  );
+  expect(
+    whyHeld(
+      { kind: "start", finding: seen.findings[0]! },
+      { assessment: seen, fleet: [], runs: [], ready: null, nowMs: 0 },
+    )?.code,
+  ).toBe("recovery/held.maintenance");
 });
 
 it("is over when its time is up, and is no concern of clusters without servers there", () => {

@@ -7,6 +7,7 @@ import { createByItself, type ByItself } from "../../main/core/by-itself";
 import { sentence, type Sentence } from "../../contract/sentence";
 import { summaryOf } from "../../main/core/summary";
 import { whyHeld, wishOf } from "../../main/recovery/by-itself";
+import { readyAfter, type Ready } from "../../main/recovery/ready";
 import { assessCase } from "../engine/judged";
 import type { Alter } from "../engine/case";
 import { fakeCluster } from "../fake/fake-service";
@@ -24,7 +25,7 @@ function recorded(id: string, name: string, alter?: Alter): Assessment {
 type Around = Parameters<typeof whyHeld>[1];
 const finding = { firstSeenAt: 0 } as Parameters<typeof whyHeld>[0]["finding"];
 const heldOn = (assessment: Assessment, more: Partial<Around> = {}): string | undefined =>
-  whyHeld({ finding }, { assessment, fleet: [], runs: [], nowMs: 0, ...more })?.code;
+  whyHeld({ kind: "start", finding }, { assessment, fleet: [], runs: [], ready: null, nowMs: 0, ...more })?.code;
 
 describe("what may start by itself", () => {
   it.each([
@@ -99,6 +100,41 @@ describe("what may start by itself", () => {
   });
 });
 
+describe("a failover by itself", () => {
+  const killed = recorded("postgresql", "primary-killed");
+  const [healthy, unseen] = [recorded("postgresql", "healthy"), recorded("postgresql", "primary-host-gone")];
+  const behind = (bytes: number): Assessment =>
+    recorded("postgresql", "healthy", (raw) =>
+      raw.replace(/("write_bytes":")(\d+)/, (_, name: string, at: string) => `${name}${Number(at) + bytes}`),
+    );
+  const unfed = recorded("postgresql", "healthy", (raw) => raw.replace(/("receiver_status":)"streaming"/, "$1null"));
+  /** Of a primary that is found dead after these looks. */
+  const heldAfter = (...looks: readonly Assessment[]): string | undefined => {
+    const wish = wishOf(killed, { "fail-over": "on" });
+    if (wish === null) throw new Error("no failover would help");
+    const ready = [...looks, killed].reduce<Ready | null>(readyAfter, null);
+    return whyHeld(wish, { assessment: killed, fleet: [], runs: [], ready, nowMs: 0 })?.code;
+  };
+
+  it("begins where a standby was close behind right before the fault", () => {
+    expect(heldAfter(healthy)).toBeUndefined();
+    expect(heldAfter(unfed, behind(2 ** 20))).toBeUndefined();
+    // The last look may have caught the fault halfway.
+    expect(heldAfter(healthy, unfed)).toBeUndefined();
+    expect(heldAfter(healthy, unseen, unseen, unseen)).toBeUndefined();
+  });
+
+  it.each<readonly [string, readonly Assessment[]]>([
+    ["no standby received anything", [healthy, unfed, unfed]],
+    ["all were far behind", [healthy, behind(2 ** 25), behind(2 ** 25)]],
+    ["a slot told of a standby that is not known", [recorded("postgresql", "slot-inactive")]],
+    ["nobody saw the primary at work", []],
+    ["the desktop slept since it did", [{ ...healthy, takenAt: -3_600_000 }]],
+  ])("is left to a person where %s", (_, looks) => {
+    expect(heldAfter(...looks)).toBe("recovery/held.loss-unknown");
+  });
+});
+
 describe("a recovery that a person allowed", () => {
   let here: World;
   let desk: ByItself;
@@ -106,12 +142,12 @@ describe("a recovery that a person allowed", () => {
   let calls: string[];
   let ended: HowEnded;
   let isOff: boolean;
-  let mode: "on" | "dry-run";
+  let mode: "on" | "dry-run" | null;
   let isFull: boolean;
   let isMaintained: boolean;
   let crashedAt = 0;
 
-  const stopped = (level: "critical" | null = "critical"): Assessment => {
+  const stopped = (level: "critical" | "unknown" | null = "critical"): Assessment => {
     const seen = withFinding(here.clock.nowMs(), level);
     const answers = seen.findings.map(({ code }) => code);
     const [target, offer] = [
@@ -136,7 +172,7 @@ describe("a recovery that a person allowed", () => {
     };
   };
   /** Reads so often, with the time of a cycle between. */
-  const look = async (times: number, level?: null): Promise<void> => {
+  const look = async (times: number, level?: "unknown" | null): Promise<void> => {
     for (let at = 0; at < times; at += 1) {
       await desk.seen(stopped(level));
       for (let beat = 0; beat < 10; beat += 1) {
@@ -166,7 +202,7 @@ describe("a recovery that a person allowed", () => {
         },
         records: () => records,
       },
-      clusterOf: () => ({ ...fakeCluster, automatic: { start: mode } }),
+      clusterOf: () => ({ ...fakeCluster, automatic: mode === null ? {} : { start: mode } }),
       fleet: () => [],
       isOff: () => isOff,
       isMaintained: () => isMaintained,
@@ -174,7 +210,7 @@ describe("a recovery that a person allowed", () => {
       spoken: (error) => (error as { readonly sentence?: Sentence }).sentence ?? sentence("probe/fault"),
       reasonOf: ({ finding }) => finding.code,
       upcoming: () => {},
-      call: (_cluster, { code }) => calls.push(code),
+      call: (_cluster, said) => calls.push(...said.map(({ code }) => code)),
     });
 
   it("is told of first, then begins through the runner, and is marked as nobody's own", async () => {
@@ -262,6 +298,64 @@ describe("a recovery that a person allowed", () => {
     here.service.switches["a"] = false;
     await look(9);
     expect(told()).toEqual(["announced", "began", "over", "announced", "recovery/cooldown"]);
+  });
+
+  it("takes its notice back where it does not begin after all, and says why", async () => {
+    ended = "asked";
+    await look(30);
+    expect(calls).toEqual(["request/by-itself-soon", "request/by-itself-waits", "recovery/ended.asked"]);
+  });
+
+  it("gives no notice of what is held back from the first", async () => {
+    await look(9);
+    await look(3, null);
+    here.service.switches["a"] = false;
+    calls.splice(0);
+    await look(1);
+    expect([calls, desk.upcoming()["fake"]?.heldBy?.code]).toEqual([[], "recovery/cooldown"]);
+  });
+
+  it("gives notice anew after a colleague's run kept it out", async () => {
+    here.options.heldFor = "a colleague's";
+    await look(9);
+    expect(told()).toEqual(["announced", "recovery/lease-held"]);
+    here.options.heldFor = null;
+    calls.splice(0);
+    for (let looks = 0; looks < 30 && calls.length + here.service.sends.length === 0; looks += 1) await look(1);
+    expect([calls, here.service.sends]).toEqual([["request/by-itself-soon"], []]);
+    await look(8);
+    expect(here.service.sends).toEqual(["turn on a"]);
+  });
+
+  it("is no longer to come once it is not allowed, and gets its whole notice when it is again", async () => {
+    await look(2);
+    mode = null;
+    await look(10);
+    expect(desk.upcoming()).toEqual({});
+    mode = "on";
+    await look(5);
+    expect(here.service.sends).toEqual([]);
+  });
+
+  it("does not begin on a notice that was given before a long doubt", async () => {
+    await look(2);
+    await look(20, "unknown");
+    expect(desk.upcoming()["fake"]?.heldBy?.code).toBe("recovery/held.in-doubt");
+    await look(5);
+    expect(here.service.sends).toEqual([]);
+    await look(4);
+    expect(here.service.sends).toEqual(["turn on a"]);
+  });
+
+  it("does not pass over for ever what once ended badly", async () => {
+    await look(9);
+    await look(3, null);
+    desk.told({ ...here.last(), state: "failed" });
+    here.runner.acknowledge(here.last().runId, "seen");
+    await look(2, null);
+    here.service.switches["a"] = false;
+    await look(9);
+    expect(here.service.sends).toHaveLength(2);
   });
 
   it("does nothing while all of it is switched off", async () => {
