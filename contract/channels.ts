@@ -309,6 +309,8 @@ export const events = {
   "alarm:raised": z.object({
     clusterId: z.string(),
     kind: z.enum(["critical", "over", "by-itself"]),
+    /** What was to be done by itself failed, or cannot be put on record. */
+    isUrgent: z.boolean().optional(),
     title: z.string(),
     body: z.string(),
   }),

@@ -1,5 +1,7 @@
+import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterSummary } from "../../contract/assessment";
 import { automaticKinds, automaticModes, type Upcoming } from "../../contract/automatic";
+import type { EventPayload } from "../../contract/channels";
 import { saidOf } from "../../contract/findings";
 import type { Level } from "../../contract/health";
 import type { RunRecord } from "../../contract/recovery";
@@ -8,17 +10,35 @@ import { catalogues } from "../core/catalogue";
 import { ask, assessed, notUnderstood, type Context } from "./context";
 import { spanMs } from "./look-commands";
 
+/** Each reading notices a cluster that another process added; where there is none yet, nothing is read. */
+const inventoryEveryMs = 2_000;
+
 /**
  * Reads all clusters until it is told to end, writes a line for each change, and starts what was allowed to start by itself. Exit 0 ended; 3 where
  * another process, such as the open app, does so already.
  */
 export async function watch(context: Context, untilEnded: Promise<void>): Promise<number> {
-  const { core, parts, tell } = context;
+  const { parts, tell } = context;
   const { barred } = await ask(context, "recovery:journal", undefined);
   if (barred !== null) {
     parts.out(`EVENKEEL UNKNOWN - ${tell(barred)}`);
     return 3;
   }
+  const names = new Map<string, string>();
+  writeChanges(context, names);
+  const readFleet = async (): Promise<void> => {
+    for (const { clusterId, name } of await ask(context, "fleet:read", undefined)) names.set(clusterId, name);
+  };
+  await readFleet();
+  parts.out(tell(sentence("cli/watching", { count: names.size })));
+  const ended = untilEnded.then(() => true);
+  while (names.size === 0 && !(await Promise.race([ended, pause(inventoryEveryMs, false)]))) await readFleet();
+  await ended;
+  return 0;
+}
+
+/** `names`: of the clusters, by their ids; it is kept up to date. */
+function writeChanges({ core, parts, tell }: Context, names: Map<string, string>): void {
   const told = new Map<string, Level>();
   const tellLevel = ({ clusterId, name, level, worstFinding }: ClusterSummary): void => {
     if (told.get(clusterId) === level) return;
@@ -26,7 +46,6 @@ export async function watch(context: Context, untilEnded: Promise<void>): Promis
     const why = worstFinding === null ? "" : tell(saidOf(worstFinding, (code) => code in catalogues.en));
     parts.out(`[${level}] ${name}: ${why}`);
   };
-  const names = new Map<string, string>();
   const tellUpcoming = ({ clusterId, upcoming }: { clusterId: string; upcoming: Upcoming | null }): void => {
     if (upcoming === null) return;
     const { action, target, heldBy, mode, startsAt } = upcoming;
@@ -38,20 +57,21 @@ export async function watch(context: Context, untilEnded: Promise<void>): Promis
     else if (mode === "dry-run") parts.out(`[dry run] ${name}: ${act}`);
     else parts.out(`${name}: ${tell(sentence("request/by-itself-soon", facts))}`);
   };
-  const tellRun = ({ clusterName, action, target, state, endedAt }: RunRecord): void => {
-    if (endedAt !== null) parts.out(`[${state}] ${clusterName}: ${tell({ code: `${action}.on`, facts: { target } })}`);
+  const tellRun = ({ clusterName, action, target, state, endedAt, verdict }: RunRecord): void => {
+    if (endedAt === null) return;
+    const why = state === "done" || verdict === null ? "" : `: ${tell(verdict)}`;
+    parts.out(`[${state}] ${clusterName}: ${tell({ code: `${action}.on`, facts: { target } })}${why}`);
+  };
+  const tellUrgent = ({ isUrgent, title, body }: EventPayload<"alarm:raised">): void => {
+    if (isUrgent === true) parts.out(`[urgent] ${title}: ${body}`);
   };
   core.onEvent((name, payload) => {
     if (name === "fleet:changed") (payload as ClusterSummary[]).forEach((row) => names.set(row.clusterId, row.name));
     if (name === "cluster:changed") tellLevel(payload as ClusterSummary);
     if (name === "automatic:changed") tellUpcoming(payload as Parameters<typeof tellUpcoming>[0]);
     if (name === "run:changed") tellRun(payload as RunRecord);
+    if (name === "alarm:raised") tellUrgent(payload as EventPayload<"alarm:raised">);
   });
-  const fleet = await ask(context, "fleet:read", undefined);
-  for (const { clusterId, name } of fleet) names.set(clusterId, name);
-  parts.out(tell(sentence("cli/watching", { count: fleet.length })));
-  await untilEnded;
-  return 0;
 }
 
 /** `[start=on|dry-run|off ...]`: sets what may start by itself on a cluster, and lists it. */

@@ -322,7 +322,7 @@ export function createCore(parts: CoreParts): Core {
       const { language, notifies } = preferences.read();
       const body = what.map((one) => say(catalogues[language], language, one)).join(" ");
       const isCalled = isUrgent ? notifies !== false : !isQuiet() && !isMuted(clusterId);
-      if (isCalled) announce("alarm:raised", { clusterId, kind: "by-itself", title: name, body });
+      if (isCalled) announce("alarm:raised", { clusterId, kind: "by-itself", isUrgent, title: name, body });
     },
   });
   const handlers = createHandlers({

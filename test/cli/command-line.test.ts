@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { runCommand } from "../../main/cli/command";
 import { commandIn } from "../../main/cli/commands";
+import { replace } from "../../main/store/durable-file";
+import { readCase } from "../engine/case";
 
 /** What a monitoring system gets of a command line that does nothing: its code, and a first line it can show. */
 describe("the command line, before any cluster", () => {
@@ -67,7 +69,7 @@ describe("the command line, before any cluster", () => {
     expect(out[0]).toMatch(first);
   });
 
-  it("watches until it is told to end, and not beside another that does", async () => {
+  it("watches until it is told to end, also a first cluster that is added later, and not beside another that does", async () => {
     const data = join(directory, "watched");
     const lines: string[] = [];
     let end = (): void => {};
@@ -84,6 +86,11 @@ describe("the command line, before any cluster", () => {
     const others: string[] = [];
     expect(await watch(others)).toBe(3);
     expect(others[0]).toMatch(/^EVENKEEL UNKNOWN - /);
+    const nodes = [{ node: "db-1", login: { host: "127.0.0.1", port: 1 } }];
+    const members = [{ ...readCase("etcd", "healthy").members[0]?.member, member: "db-1", node: "db-1" }];
+    const cluster = { clusterId: "1", name: "db", engine: "etcd", nodes, members, addedAt: 0 };
+    replace(join(data, "inventory.json"), JSON.stringify([cluster]));
+    await vi.waitFor(() => expect(lines.at(-1)).toMatch(/^\[unknown\] db: /), { timeout: 30_000 });
     end();
     expect(await first).toBe(0);
   });
