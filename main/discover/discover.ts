@@ -23,7 +23,7 @@ interface Walk {
   readonly addresses: Map<string, string>;
   /** By node; two of them may be one. */
   readonly hosts: Map<string, Host>;
-  readonly sighted: { readonly engine: string; readonly seen: Discovered }[];
+  readonly sighted: { readonly engine: string; readonly node: string; readonly seen: Discovered }[];
   readonly problems: Sentence[];
 }
 
@@ -44,7 +44,23 @@ export async function discover(
     const peers = found.flat().filter((names) => !names.some((name) => isKnownAddress(walk, name)));
     queue.push(...peers.map((names) => nextLogin(parts, seed, names)));
   }
-  return { discoveryId, clusters: group(walk), problems: walk.problems };
+  return { discoveryId, clusters: group(walk), problems: [...walk.problems, ...missed(parts, seed, walk)] };
+}
+
+/** Hosts that a member names, and that answered without showing one of its kind or a reason: a server that does not run is not found. */
+function missed(parts: DiscoverParts, seed: Login, { sighted, hosts, addresses }: Walk): readonly Sentence[] {
+  const named = sighted
+    .filter(({ seen }) => seen.members.length > 0)
+    .flatMap(({ engine, node, seen }) => seen.peers.map(({ names }) => ({ engine, by: node, names })));
+  const isOf = (node: string, names: readonly string[]): boolean =>
+    nextLogin(parts, seed, names).host === node ||
+    names.some((name) => addresses.get(node) === name || hosts.get(node)?.addresses.includes(name));
+  return sighted
+    .filter(({ seen }) => seen.members.length + seen.problems.length === 0)
+    .flatMap(({ engine, node }) => {
+      const by = named.find((one) => one.engine === engine && isOf(node, one.names))?.by;
+      return by === undefined ? [] : [sentence("discover/none-there", { node, by })];
+    });
 }
 
 function isNew(walk: Walk, host: string): boolean {
@@ -72,7 +88,7 @@ async function visit(parts: DiscoverParts, walk: Walk, login: Login): Promise<re
         seen: await engine.discovery?.look(access, parts.asks(access, address, host)),
       })),
     );
-    const whole = seen.flatMap((one) => (one.seen === undefined ? [] : [{ engine: one.engine, seen: one.seen }]));
+    const whole = seen.flatMap((one) => (one.seen === undefined ? [] : [{ ...one, node: login.host, seen: one.seen }]));
     walk.sighted.push(...whole);
     walk.problems.push(...whole.flatMap((one) => one.seen.problems));
     const memberCount = whole.reduce((sum, one) => sum + one.seen.members.length, 0);

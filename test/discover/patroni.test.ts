@@ -15,6 +15,8 @@ interface RecordedCluster {
   readonly isClosed: boolean;
   /** Its REST API answers nobody from here, as one that wants a certificate does. */
   readonly isSilent?: boolean;
+  /** The host on which its Patroni does not run. */
+  readonly stoppedOn?: string;
   /** Lines of the configuration that tell the store, of each host. */
   readonly storeOn?: (host: string) => readonly string[];
 }
@@ -29,10 +31,10 @@ function addressOf(clusters: readonly RecordedCluster[], host: string): string {
   return String(members.find(({ member }) => member.node === host)?.member.settings.postgresHost);
 }
 
-function membersOn({ name }: RecordedCluster, node: string): readonly RecordedMember[] {
+function membersOn({ name, stoppedOn }: RecordedCluster, node: string): readonly RecordedMember[] {
   return readCase("patroni", name)
     .members.map(({ member }) => member)
-    .filter((member) => member.node === node);
+    .filter((member) => member.node === node && node !== stoppedOn);
 }
 
 /** Null where the recorded member did not answer. */
@@ -92,6 +94,12 @@ async function found(
   clusters: readonly RecordedCluster[],
   { from = "t1" }: { readonly from?: string } = {},
 ): Promise<readonly (readonly string[])[]> {
+  const seen = await discovered(clusters, from);
+  expect(seen.clusters.map(({ suggestedName }) => suggestedName)).toEqual(seen.clusters.map(() => "lab"));
+  return seen.clusters.map(({ members }) => members.map(({ node, settings }) => `${node}:${String(settings.port)}`));
+}
+
+function discovered(clusters: readonly RecordedCluster[], from: string): ReturnType<typeof discover> {
   const on = (node: string) =>
     clusters.flatMap((cluster) => membersOn(cluster, node).map((member) => ({ cluster, member })));
   const accessTo = (node: string): NodeAccess =>
@@ -132,9 +140,7 @@ async function found(
     reasonOf: (error) => ({ code: "probe/not-told", facts: { problem: String(error) } }),
     progress: () => undefined,
   };
-  const seen = await discover(parts, "test", { host: from });
-  expect(seen.clusters.map(({ suggestedName }) => suggestedName)).toEqual(seen.clusters.map(() => "lab"));
-  return seen.clusters.map(({ members }) => members.map(({ node, settings }) => `${node}:${String(settings.port)}`));
+  return discover(parts, "test", { host: from });
 }
 
 const first = recorded("healthy-first-of-scope");
@@ -169,6 +175,20 @@ describe("members of Patroni", () => {
   it("stay one where one of them hangs, also when its configuration may not be read", async () => {
     expect(await found([recorded("leader-hung")])).toEqual([whole]);
     expect(await found([{ ...recorded("leader-hung"), isClosed: true }])).toEqual([whole]);
+  });
+});
+
+describe("members of Patroni that may have been missed", () => {
+  const problems = async (cluster: RecordedCluster): Promise<readonly unknown[]> =>
+    (await discovered([cluster], "t1")).problems.map(({ code, facts }) => [code, facts["node"]]);
+
+  it("are told of where a host that is listed shows none", async () => {
+    expect(await problems(recorded("healthy"))).toEqual([]);
+    expect(await problems({ ...recorded("healthy"), stoppedOn: "t3" })).toEqual([["discover/none-there", "t3"]]);
+  });
+
+  it("are told of where the list has lost its leader", async () => {
+    expect(await problems(recorded("no-leader"))).toContainEqual(["patroni/list-incomplete", "t1"]);
   });
 });
 

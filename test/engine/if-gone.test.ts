@@ -4,6 +4,7 @@ import { say } from "../../contract/say";
 import { catalogues } from "../../main/core/catalogue";
 import type { AnyEngine } from "../../main/engine/engine";
 import { engines } from "../../main/engine/registry";
+import { assessAltered } from "./altered";
 import { replay } from "./case";
 import { assessCase } from "./judged";
 
@@ -217,6 +218,7 @@ it("says of a leader how long the others would wait, what would be lost, and wha
       [
         "If it falls silent, the others first wait up to 20 s.",
         "The successor is caught up now.",
+        "If its Patroni hangs, only a watchdog prevents two primaries. Whether Patroni uses one on t2 is not seen from here.",
       ],
       [
         "If it falls silent, the others first wait up to 3 s.",
@@ -234,4 +236,13 @@ it("says of a leader how long the others would wait, what would be lost, and wha
       ],
     ]
   `);
+});
+
+it("warns of two primaries where Patroni's leader has neither a watchdog nor synchronous mode", () => {
+  // The recordings are older than the line about the watchdog.
+  const codes = (name: string): readonly string[] =>
+    assessAltered("patroni", name, (raw, probe) => (probe === "postmaster" ? `no-watchdog\n${raw}` : raw))
+      .ifGone.flatMap(({ notes = [] }) => notes.map(({ code }) => code))
+      .filter((code) => code.includes("watchdog"));
+  expect(["healthy", "healthy-synchronous", "paused"].map(codes)).toEqual([["patroni/gone.no-watchdog"], [], []]);
 });

@@ -9,6 +9,7 @@ import { givenTls, inClearOrTls } from "../shared/tls";
 import { parseCluster, parseStatus, type ListedMember } from "./answers";
 import { configurationScript, parseConfiguration, type Configuration } from "./configuration";
 import { rest, serverLoginOf, type PatroniSite } from "./settings";
+import { leaderIn } from "./snapshot";
 
 export const patroniDiscovery: Discovery = {
   // Run from a script Patroni has its own name, run as a module Python's.
@@ -60,8 +61,12 @@ async function lookAt(
       return { settings: tried, status: parseStatus(await ask.call(rest(siteOf(tried), "GET", "/patroni"))) };
     });
     const site = siteOf(settings);
-    const { members } = parseCluster(await ask.call(rest(site, "GET", "/cluster")));
+    const view = parseCluster(await ask.call(rest(site, "GET", "/cluster")));
+    const { members } = view;
     const own = members.find((listed) => isOwn(listed, settings, ask.address));
+    // Who cannot reach the store in time drops out of the list, as under load.
+    if (own === undefined || leaderIn(view) === null)
+      problems.push(sentence("patroni/list-incomplete", { node: access.node }));
     const { scope } = status;
     const found = {
       ...settings,

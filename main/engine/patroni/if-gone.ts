@@ -1,8 +1,9 @@
 import type { IfGone } from "../../../contract/tolerance";
-import { sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/sentence";
 import { successionIfGone } from "../shared/succession";
 import { candidatesOf, mayBeCandidates } from "./candidates";
-import { answering, isPaused, lagBytes, memberIn, soleLeader, undetermined, type PatroniSnapshot } from "./snapshot";
+import { answering, isPaused, lagBytes, memberIn, soleLeader, undetermined } from "./snapshot";
+import type { PatroniMember, PatroniSnapshot } from "./snapshot";
 import { storeSaid } from "./store";
 
 /** As Patroni would act now; without its store it would not, and that is the greater trouble. */
@@ -26,7 +27,15 @@ export function patroniIfGone(snapshot: PatroniSnapshot, ended: ReadonlySet<stri
     { leader: leader.member, copies, heirs, mayMiss, lagBytesOf, waitedMs: snapshot.settings?.ttlMs },
     isPaused(snapshot) ? { level: "watch", outcome: paused } : null,
   );
+  if (!isSynchronous && !isPaused(snapshot))
+    return told.map((one) => (one.notes === undefined ? one : { ...one, notes: [...one.notes, ifItHangs(leader)] }));
   if (!isSynchronous || !isStrict || mayMiss) return told;
   const waits = { level: "critical", outcome: sentence("patroni/gone.commits-wait") } as const;
   return told.map((one) => (one.member === leader.member ? one : { member: one.member, ...waits }));
+}
+
+/** In synchronous mode a replaced leader acknowledges nothing, for its standby has left it. Without, only a watchdog stops one whose Patroni hangs. */
+function ifItHangs({ node, postmaster }: PatroniMember): Sentence {
+  const isNone = postmaster.kind === "value" && postmaster.value.kind === "running" && postmaster.value.lacksWatchdog;
+  return sentence(isNone ? "patroni/gone.no-watchdog" : "patroni/gone.watchdog-unseen", { node });
 }

@@ -77,6 +77,8 @@ export type Postmaster =
       readonly isReceiving: boolean | null;
       /** The WAL file that its archiver failed on last; null where it archived one since, or does not say. */
       readonly unarchivedFile: string | null;
+      /** Its host has no such device. Whether Patroni uses one that is there is not seen. */
+      readonly lacksWatchdog: boolean;
     };
 
 /** Builtins only. Patroni starts it with `-D <directory> --config-file=…`; a shell's `read` drops the zero bytes between the words. */
@@ -90,6 +92,7 @@ export function postmasterScript(dataDirectory: string): string {
  for c in $children; do line=; read -r line <"/proc/$c/cmdline"
   case $line in *startup*|*walwriter*|*"wal writer"*|*walreceiver*|*"wal receiver"*|*archiver*) echo "child $line";; esac; done
 done 2>/dev/null
+set -- /dev/watchdog*; [ -e "$1" ] || echo no-watchdog
 [ -r /proc/1/stat ] && echo seen || echo hidden`;
 }
 
@@ -97,6 +100,7 @@ done 2>/dev/null
  * ```
  * postmaster 183 (postgres) S 1 183 183 0 -1 4194560 …
  * child postgres: lab: walwriter
+ * no-watchdog
  * seen
  * ```
  * A standby has `startup recovering 000000010000000000000003` and, while it streams, `walreceiver streaming 0/3000148`. An archiver says
@@ -118,5 +122,6 @@ export function parsePostmaster(text: string): Postmaster {
     takesWrites: hasChild(/: wal ?writer\b/) ? true : hasChild(/: startup\b/) ? false : null,
     isReceiving: hasChild(/: wal ?receiver +streaming/) ? true : hasChild(/: startup +\w/) ? false : null,
     unarchivedFile: /^child .*: archiver +failed on (\S+)/m.exec(text)?.[1] ?? null,
+    lacksWatchdog: lines.includes("no-watchdog"),
   };
 }
