@@ -82,10 +82,39 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect(foretoldBytes).toBeLessThanOrEqual(most - keptBytes);
   });
 
+  it("live: postgresql / by-itself: a killed primary is replaced by itself, and not while its standbys are far behind", async () => {
+    const { lab, console, untilOffered } = await ownCluster("postgresql", { ...postgres, watch: true });
+    const { clusterId } = await untilOffered("switchover");
+    const runs = (): Promise<readonly RunRecord[]> => console.ask("recovery:runs", { clusterId });
+    const heldBy = async (): Promise<string | undefined> =>
+      (await console.ask("automatic:read", { clusterId })).upcoming?.heldBy?.code;
+    const lossBytes = ({ ifGone }: Assessment): number => ifGone[0]?.lossBytes ?? NaN;
+    await console.ask("automatic:allow", { clusterId, kind: "fail-over", mode: "on" });
+    await lab.run("p1", "pkill -STOP -f '^postgres: .*walsender'");
+    await sql(lab, "p1", "insert into drill select generate_series(1, 400000); checkpoint");
+    const isFarBehind = (now: Assessment): boolean => lossBytes(now) > 2 ** 24 || now.ifGone[0]?.level === "critical";
+    const { cycle } = await console.until(isFarBehind);
+    await console.until((now) => now.cycle > cycle + 1 && isFarBehind(now));
+    await lab.faults.kill("p1", "postgresql@15-main");
+    await console.until(async () => (await heldBy()) === "recovery/held.loss-unknown");
+    const [target = ""] = targetsOf(await untilOffered("failover"), "postgresql/failover");
+    const answer = JSON.stringify(await console.plan("postgresql/failover", target));
+    expect([answer.includes("warning.lacks"), answer.includes('"risk":"R3"'), await runs()]).toEqual([true, true, []]);
+
+    await lab.faults.revive("p1", "postgresql@15-main");
+    await console.until((now) => lossBytes(now) === 0 && targetsOf(now, "postgresql/switchover").length === 2);
+    await lab.faults.kill("p1", "postgresql@15-main");
+    await console.until(async () => (await runs()).length > 0, 240_000);
+    const run = await console.ended((await runs())[0]?.runId ?? "");
+    expect([run.action, run.isAutomatic, outcome(run)]).toEqual(["postgresql/failover", true, "done"]);
+    expect(await sql(lab, run.target, "select count(*), pg_is_in_recovery() from drill")).toBe("400000|f\n");
+  });
+
   it("live: patroni / fence-old-leader: a frozen leader that was replaced is fenced by itself, and nothing of it is left to wake", async () => {
     const { lab, console, untilOffered } = await ownCluster("patroni", { watch: true });
     const before = await untilOffered("rolling-restart-patroni");
     const [{ clusterId }, [old = ""]] = [before, inRole(before, "leader")];
+    expect(JSON.stringify(before.ifGone)).toMatch(/patroni\/gone\.(no-watchdog|watchdog-unseen)/);
     await console.ask("automatic:allow", { clusterId, kind: "fence", mode: "on" });
     await lab.faults.hang(old, "patroni");
     const runs = (): Promise<readonly RunRecord[]> => console.ask("recovery:runs", { clusterId });
