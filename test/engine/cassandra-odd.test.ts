@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { actsFor } from "../../contract/acts";
-import { sentence, type Code } from "../../contract/sentence";
+import { sentence, type Code, type Sentence } from "../../contract/sentence";
 import { cassandraHealth } from "../../main/engine/cassandra/health";
 import { cassandraProbes, type CassandraProbes } from "../../main/engine/cassandra/probes";
 import { parseKeyspaces } from "../../main/engine/cassandra/answers";
 import { removeNode } from "../../main/engine/cassandra/recovery/remove-node";
 import { restartNode } from "../../main/engine/cassandra/recovery/restart";
 import { cassandraSettings } from "../../main/engine/cassandra/settings";
-import { snapshotCassandra } from "../../main/engine/cassandra/snapshot";
+import { snapshotCassandra, type CassandraSnapshot } from "../../main/engine/cassandra/snapshot";
 import type { Engine, MemberReadings } from "../../main/engine/engine";
 import type { Liveness } from "../../main/engine/shared/process-liveness";
 import { ParseError } from "../../main/probe/probe";
@@ -18,8 +18,9 @@ type Members = readonly MemberReadings<typeof cassandraSettings, CassandraProbes
 
 const parts = { id: "cassandra", settings: cassandraSettings, probes: cassandraProbes };
 
-const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>, name);
+const engine = parts as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>;
+
+const recorded = (name: string): Members => replay(engine, name);
 
 /** Who may be restarted in a recorded ring whose keyspace had two copies instead of three. */
 function offered(name: string): readonly string[] {
@@ -152,6 +153,22 @@ describe("a node is removed from the ring", () => {
     expect(objections("ssh/deadline", { ...running, isStopped: true })).toEqual(why);
     expect(objections("wire/login-refused", running)).toEqual(why);
     expect(objections("wire/login-refused", null)).toEqual(why);
+  });
+});
+
+describe("a node that the others ask for no rows, though they are connected to it", () => {
+  /** cs3 has stopped its gossip, and cannot be read from here. */
+  const unread = (status: string): CassandraSnapshot =>
+    snapshotCassandra(
+      replay(engine, "gossip-stopped", (raw) => raw.replaceAll("shutdown,true", status)).filter(
+        ({ site }) => site.member !== "cs3",
+      ),
+    );
+
+  it.each(["shutdown,true", "hibernate,true"])("is no live copy, and is not removed: %s", (status) => {
+    const codes = ({ objections }: { readonly objections: readonly Sentence[] }) => objections.map(({ code }) => code);
+    expect(restartNode.targets(unread(status)).flatMap(codes)).toEqual(Array(2).fill("cassandra/rows-at-risk"));
+    expect(removeNode.targets(unread(status)).flatMap(codes)).toEqual(["cassandra/not-proven-down"]);
   });
 });
 

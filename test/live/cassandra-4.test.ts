@@ -1,3 +1,4 @@
+import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cassandra } from "../../main/engine/cassandra";
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
@@ -51,5 +52,19 @@ describe.skipIf(why !== null)(`Cassandra 4.1 on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("cassandra/clean-up", "all"))).toBe("done");
     const log = await lab.run("cf2", "cat /var/log/cassandra/system.log");
     expect(log).toMatch(/(?:Finished Cleanup|No sstables to CLEANUP) for shop\.orders/);
+  }, 600_000);
+
+  // The last one: nothing has to be started again.
+  it("live: cassandra / node-killed: a dead node of 4.1 is named, as by nodetool status", async () => {
+    await ring.under();
+    await ring.setCopies(3, "shop");
+    await ring.kill("cf3");
+    const seen = await ring.untilSaid("degraded cassandra/NodeStopped");
+    expect(seen.tolerances[1]).toMatchObject({ has: 2, tolerates: 0 });
+    await ring.untilUnheard("cf3");
+    await expect
+      .poll(() => ring.statusToldBy("cf1"), { timeout: 120_000, interval: 2_000 })
+      .toEqual({ cf1: "UN", cf2: "UN", cf3: "DN" });
+    await recordCase("node-killed-4", "One of three nodes was killed and kept dead.", () => pause(2_000));
   }, 600_000);
 });

@@ -67,6 +67,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     );
   /** For what nodetool tells, which takes a node for dead in its own time. */
   const patiently = { timeout: 120_000, interval: 2_000 };
+  const thirdDown = { [first]: "UN", [second]: "UN", [third]: "DN" };
 
   it("live: cassandra / A: finds all nodes, their unit and nodetool from one host", async () => {
     await ring.change(
@@ -200,6 +201,17 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     );
   });
 
+  it("live: cassandra / gossip-stopped: a node that takes clients and has left the gossip is no live copy, as nodetool status tells", async () => {
+    await ring.under();
+    ring.mend.push(() => lab.run(third, "nodetool enablegossip"));
+    await lab.run(third, "nodetool disablegossip");
+    const seen = await ring.untilSaid("degraded cassandra/GossipStopped");
+    expect(seen.tolerances[1]).toMatchObject({ has: 2, tolerates: 0 });
+    expect(offered(seen)).toEqual([`cassandra/restart-node ${third}`]);
+    await expect.poll(() => ring.statusToldBy(first), patiently).toEqual(thirdDown);
+    await recordCase("gossip-stopped", "nodetool disablegossip was run on one node.", () => pause(2_000));
+  });
+
   it("live: cassandra / restart-storm: a node that ends again and again is named", async () => {
     await ring.under(thirdDead);
     await lab.faults.revive(third, "cassandra");
@@ -232,9 +244,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
       ...Array.from({ length: 20 }, (_, id) => `INSERT INTO shop.orders (id, what) VALUES (${id}, 'tea')`),
     );
     await console.until((now) => rowsIn(now, "hints").some(([by, whom]) => by === first && whom === third));
-    await expect
-      .poll(() => ring.statusToldBy(first), patiently)
-      .toEqual({ [first]: "UN", [second]: "UN", [third]: "DN" });
+    await expect.poll(() => ring.statusToldBy(first), patiently).toEqual(thirdDown);
     expect(outcome(await console.recover("cassandra/restart-node", third))).toBe("done");
     await console.until((now) => isWell(now) && rowsIn(now, "hints").length === 0, backWithinMs);
     expect(await lab.run(first, "cat /var/log/cassandra/system.log")).toMatch(/Finished hinted handoff of file/);
@@ -253,6 +263,8 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await ring.under(secondHung);
     const seen = await ring.untilSaid("degraded cassandra/NodeHung");
     expect(offered(seen)).toEqual([`cassandra/restart-node ${second}`, `cassandra/end-hung-node ${second}`]);
+    await console.until((now) => toldOf(now, "down").join() === `${second},missing,${second}`, backWithinMs);
+    await expect.poll(() => ring.statusToldBy(first), patiently).toMatchObject({ [second]: "DN" });
     await recordCase("node-hung", "One of three nodes was stopped by SIGSTOP.", () => pause(2_000));
     ring.leaves(secondHung);
   });
@@ -328,9 +340,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
   it("live: cassandra / split-view: each side takes the other for down, as its nodetool status does", async () => {
     await ring.under(thirdCutOff);
     await console.until(({ consistency }) => consistency.witnesses[2]?.verdict === "broken");
-    await expect
-      .poll(() => ring.statusToldBy(first), patiently)
-      .toEqual({ [first]: "UN", [second]: "UN", [third]: "DN" });
+    await expect.poll(() => ring.statusToldBy(first), patiently).toEqual(thirdDown);
     await expect
       .poll(() => ring.statusToldBy(third), patiently)
       .toEqual({ [first]: "DN", [second]: "DN", [third]: "UN" });

@@ -9,7 +9,7 @@ import { levelText, provenRefusedShare, quorumsOf, refusedShare, sidesOf } from 
 import { loadRules } from "./health/load";
 import { judgedTables, lastRepaired } from "./repaired";
 import { copiesOf } from "./ring";
-import { isServing, servedKeyspaces, type CassandraSnapshot, type Node } from "./snapshot";
+import { isProvenAway, isServing, servedKeyspaces, type CassandraSnapshot, type Node } from "./snapshot";
 
 type Rule = HealthRule<CassandraSnapshot>;
 
@@ -27,7 +27,12 @@ const lookedAt = ({ nodes }: CassandraSnapshot): readonly string[] =>
 
 const each = ofEachMember<"local" | "liveness", Node, CassandraSnapshot>(({ nodes }) => nodes, "local");
 
-const nodeRules: readonly FindingCode[] = ["cassandra/NodeStopped", "cassandra/NodeHung", "cassandra/NodeNotHeard"];
+const nodeRules: readonly FindingCode[] = [
+  "cassandra/NodeStopped",
+  "cassandra/NodeHung",
+  "cassandra/GossipStopped",
+  "cassandra/NodeNotHeard",
+];
 
 export const cassandraHealth: readonly Rule[] = [
   {
@@ -36,7 +41,7 @@ export const cassandraHealth: readonly Rule[] = [
     explains: nodeRules,
     find: (snapshot) => {
       const { nodes } = snapshot;
-      if (nodes.some(isServing)) return [];
+      if (nodes.some((node) => isServing(node) || node.standing.kind === "withdrawn")) return [];
       const unseen = unknownAmong(nodes);
       const seen: DoubtfulDetection = {
         subject: cluster,
@@ -113,12 +118,15 @@ export const cassandraHealth: readonly Rule[] = [
   each("cassandra/NodeHung", "degraded", ({ standing }) =>
     standing.kind === "hung" ? { facts: { pid: standing.pid }, of: "liveness" } : null,
   ),
+  each("cassandra/GossipStopped", "degraded", ({ standing }) =>
+    standing.kind === "withdrawn" ? { of: "local" } : null,
+  ),
   {
     code: "cassandra/NodeNotHeard",
     level: "degraded",
     find: ({ places }) =>
       places
-        .filter(({ node, missedBy, state }) => missedBy.length > 0 && state === "down" && !isGone(node))
+        .filter(({ node, missedBy, state }) => missedBy.length > 0 && state === "down" && !isProvenAway(node))
         .map(({ name, told, node, missedBy }) => ({
           subject: node === null ? { kind: "object", object: told.hostId, member: name } : memberOf(node),
           facts: { member: name, by: names(missedBy) },
@@ -266,11 +274,6 @@ export const cassandraHealth: readonly Rule[] = [
   },
   each("cassandra/KeepsRestarting", "degraded", ({ keepsRestarting }) => (keepsRestarting ? { of: "liveness" } : null)),
 ];
-
-/** Its own host tells of it, in a finding of its own. */
-function isGone(node: Node | null): boolean {
-  return node?.standing.kind === "stopped" || node?.standing.kind === "hung";
-}
 
 function memberOf({ member }: Node): Subject {
   return { kind: "member", member };

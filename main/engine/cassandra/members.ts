@@ -24,6 +24,7 @@ export function roleOf({ standing, local, liveness }: Node): Figure {
     case "leaving":
     case "moving":
     case "left":
+    case "withdrawn":
       return known(`cassandra/role.${standing.kind}`, "text", local.evidence.id);
     case "stopped":
     case "hung":

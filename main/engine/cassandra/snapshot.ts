@@ -6,17 +6,17 @@ import { notServing, type NotServing } from "../shared/member-process";
 import { keepsRestarting } from "../shared/process-liveness";
 import { toldByMost } from "../shared/told-by-most";
 import type { CassandraProbes } from "./probes";
-import type { Gossip, Keyspace, Options, Table, ToldNode } from "./answers";
+import type { Keyspace, Options, Table, ToldNode } from "./answers";
 import { replicasOf, ringOf, type Replicas, type Ring } from "./ring";
 import type { CassandraSite, cassandraSettings } from "./settings";
+import { hasBeaten, heardOf, viewsOf, type View } from "./views";
 
 type Probed = MemberReadings<typeof cassandraSettings, CassandraProbes>;
 
-/** What a node is now. The first five serve clients; only a `normal` one has its full part of the ring. */
-export type Standing = { readonly kind: "normal" | "joining" | "leaving" | "moving" | "left" } | NotServing;
+/** What a node that answers says of itself. Only a `normal` one has its full part of the ring; a `withdrawn` one has stopped its gossip. */
+type Answering = "normal" | "joining" | "leaving" | "moving" | "left" | "withdrawn";
 
-/** Whether one node hears another; `unknown` until two looks can be compared. */
-export type View = "up" | "down" | "unknown";
+export type Standing = { readonly kind: Answering } | NotServing;
 
 export interface Node {
   readonly site: CassandraSite;
@@ -126,13 +126,13 @@ function nodeOf({ site, reachability, readings: told, previous }: Probed, member
   };
 }
 
-const kinds: Readonly<Record<string, "normal" | "joining" | "leaving" | "moving" | "left">> = {
-  BOOT: "joining",
-  BOOT_REPLACE: "joining",
-  LEAVING: "leaving",
-  LEFT: "left",
-  MOVING: "moving",
-};
+const kinds: ReadonlyMap<string, Answering> = new Map([
+  ["BOOT", "joining"],
+  ["BOOT_REPLACE", "joining"],
+  ["LEAVING", "leaving"],
+  ["LEFT", "left"],
+  ["MOVING", "moving"],
+]);
 
 function standingOf(
   member: string,
@@ -142,8 +142,9 @@ function standingOf(
   members: readonly Probed[],
 ): Standing {
   if (local.kind === "value") {
-    const own = gossip.kind === "value" ? gossip.value.find((one) => one.address === address) : undefined;
-    return { kind: kinds[own?.status ?? ""] ?? "normal" };
+    const status = heardOf(address, gossip)?.status ?? "";
+    const hasPeers = gossip.kind === "value" && gossip.value.length > 1;
+    return { kind: status === "shutdown" && hasPeers ? "withdrawn" : (kinds.get(status) ?? "normal") };
   }
   const receivers = members.filter(({ site, readings, previous: before }) => {
     const [now, then] = [heardOf(address, readings.gossip), heardOf(address, before?.gossip)];
@@ -155,35 +156,6 @@ function standingOf(
     activityBefore: previous?.activity,
     receivers: receivers.map(({ site }) => site.member),
   });
-}
-
-function heardOf(address: string, gossip: Reading<readonly Gossip[]> | undefined): Gossip | null {
-  return (gossip?.kind === "value" && gossip.value.find((one) => one.address === address)) || null;
-}
-
-function hasBeaten(then: Gossip, now: Gossip): boolean {
-  return now.generation > then.generation || (now.generation === then.generation && now.heartbeat > then.heartbeat);
-}
-
-/** A heartbeat that stands still in two looks, with no connection open in either: the other is down, or the way to it is. */
-function viewsOf(
-  own: string,
-  { gossip, outbound }: Probed["readings"],
-  previous: Probed["previous"],
-): ReadonlyMap<string, View> {
-  if (gossip.kind !== "value" || outbound.kind !== "value") return new Map();
-  const isOpen = (address: string, reading: Reading<readonly { address: string; connections: number }[]>): boolean =>
-    reading.kind === "value" && reading.value.some((one) => one.address === address && one.connections > 0);
-  return new Map(
-    gossip.value
-      .filter(({ address }) => address !== own)
-      .map((now): readonly [string, View] => {
-        const then = heardOf(now.address, previous?.gossip);
-        if (isOpen(now.address, outbound) || (then !== null && hasBeaten(then, now))) return [now.address, "up"];
-        const isSeenTwice = then !== null && previous?.outbound.kind === "value";
-        return [now.address, isSeenTwice && !isOpen(now.address, previous.outbound) ? "down" : "unknown"];
-      }),
-  );
 }
 
 /** The ring as most nodes tell it: each tells of itself and of its peers. */
@@ -221,13 +193,18 @@ function placeOf(told: ToldNode, nodes: readonly Node[]): Place {
 /** Its own host and its own answer tell more than others do; one that cannot be read is what most of those tell that can. */
 function stateOf(node: Node | null, missed: number, heard: number): View {
   if (node !== null && isServing(node)) return "up";
-  if (node?.standing.kind === "stopped" || node?.standing.kind === "hung") return "down";
+  if (isProvenAway(node)) return "down";
   if (missed === 0 && heard === 0) return "unknown";
   return heard >= missed ? "up" : "down";
 }
 
 export function isServing({ standing }: Pick<Node, "standing">): boolean {
   return ["normal", "joining", "leaving", "moving"].includes(standing.kind);
+}
+
+/** By its own host, or by its own word. */
+export function isProvenAway(node: Node | null): boolean {
+  return node !== null && ["stopped", "hung", "withdrawn"].includes(node.standing.kind);
 }
 
 export function nodeIn({ nodes }: CassandraSnapshot, member: string): Node | null {

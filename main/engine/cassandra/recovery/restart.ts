@@ -14,6 +14,7 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
   answers: [
     "cassandra/NodeStopped",
     "cassandra/NodeHung",
+    "cassandra/GossipStopped",
     "cassandra/NobodyServes",
     "cassandra/RowsRefused",
     "cassandra/SchemasDiffer",
@@ -65,6 +66,7 @@ function objectionsTo(snapshot: CassandraSnapshot, node: Node): readonly Sentenc
       return [...always, sentence("cassandra/not-read", { member })];
     case "stopped":
     case "hung":
+    case "withdrawn":
       return [...always, ...deletedRowsReturn(snapshot, node)];
     case "joining":
     case "leaving":

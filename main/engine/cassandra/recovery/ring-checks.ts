@@ -1,9 +1,10 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { OfMember } from "../../shared/conditions";
 import { isAnswer } from "../../shared/member-process";
-import { levelsOf, spareAt } from "../availability";
+import { isHidden, levelsOf, spareAt } from "../availability";
 import { copiesOf } from "../ring";
 import { isServing, nodeIn, servedKeyspaces, type CassandraSnapshot, type Node, type Place } from "../snapshot";
+import { isOpen } from "../views";
 import { whileCopying } from "./copying";
 
 /** A place of the ring by its holder's identity: another node may get its address, or its name. */
@@ -54,7 +55,8 @@ export const ringChecks = {
   isDown: (now: CassandraSnapshot, { member, hostId }: OfPlace): Sentence | null => {
     const place = now.places.find(({ told }) => told.hostId === hostId);
     const isUnheard = place !== undefined && place.state === "down" && place.heardBy.length === 0;
-    return isUnheard && (place.node === null || mayBeGone(place.node))
+    const isConnected = now.nodes.some(({ readings }) => isOpen(place?.told.address ?? "", readings.outbound));
+    return isUnheard && (place.node === null || mayBeGone(place.node)) && !(isConnected && isHidden(place))
       ? null
       : sentence("cassandra/not-proven-down", { member });
   },
