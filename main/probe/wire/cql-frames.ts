@@ -21,7 +21,8 @@ export interface Frame {
 
 const headerBytes = 9;
 const hasWarnings = 8;
-const localOne = 10;
+/** Not `LOCAL_ONE`: `system_distributed` places its copies without regard to data centres, so that one may have none of some rows. */
+const levelOne = 1;
 /** Rows come in pages, so that no answer costs a node more memory than this many rows. */
 const pageRows = 1_000;
 
@@ -84,7 +85,7 @@ export function queryBody(statement: string, page: Buffer | null): Buffer {
   const withPage = 8;
   return Buffer.concat([
     bytes(Buffer.from(statement)),
-    short(localOne),
+    short(levelOne),
     Buffer.from([page === null ? withPageSize : withPageSize | withPage]),
     int(pageRows),
     ...(page === null ? [] : [bytes(page)]),

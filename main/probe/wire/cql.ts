@@ -128,7 +128,7 @@ async function logIn(
   try {
     if (tried.secret === null) throw new WireError("password-missing", { ...about });
     const said = await session.send(opcodes.authResponse, plainBody(about.user, tried.secret), deadlineMs);
-    if (said.opcode === opcodes.error) isRight = isRefusal(problemOf(said.body)) ? false : null;
+    if (said.opcode === opcodes.error && isRefusal(garbledUnless(about, () => problemOf(said.body)))) isRight = false;
     answered(said, about);
     if (said.opcode !== opcodes.authSuccess)
       throw new WireError("login-refused", { ...about, problem: "it asks for more than a password" });

@@ -96,11 +96,11 @@ function entriesOf(collection: JavaValue | undefined): readonly JavaValue[] {
 }
 
 function readNames(answer: JavaReader): readonly string[] {
-  const names = entriesOf(answer.value()).flatMap(
-    (name) => objectOf(name).written.find((one) => typeof one === "string") ?? [],
-  );
-  // Five bytes repeat a name of any length, and each is asked about.
-  if (names.length > 64 || names.some(({ length }) => length > 512)) throw new Error("more beans than a JVM has");
+  const beans = entriesOf(answer.value());
+  // Five bytes repeat a name of any size, and each is searched and asked about.
+  if (beans.length > 64) throw new Error("more beans than a JVM has");
+  const names = beans.flatMap((name) => objectOf(name).written.find((one) => typeof one === "string") ?? []);
+  if (names.some(({ length }) => length > 512)) throw new Error("a longer name than a bean has");
   return names;
 }
 
