@@ -38,10 +38,14 @@ export const peersStatement = `SELECT JSON peer, peer_port, native_address, ${no
 
 function toldNode(row: JsonObject, address: string, port: string, client: string): ToldNode {
   const tokens = row.texts("tokens");
-  const odd = tokens.find((token) => !/^-?\d+$/.test(token));
+  const odd = tokens.find((token) => !/^-?\d{1,39}$/.test(token));
   if (odd !== undefined) throw new ParseError("a token", odd);
+  const hostId = row.text("host_id");
+  // It may become an argument of `nodetool removenode`, which also takes `force` there.
+  if (!/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(hostId))
+    throw new ParseError("the identity of a node", hostId);
   return {
-    hostId: row.text("host_id"),
+    hostId,
     address: `${row.text(address)}:${row.count(port)}`,
     dataCentre: row.text("data_center"),
     rack: row.text("rack"),

@@ -18,14 +18,27 @@ export function cassandraBalance(snapshot: CassandraSnapshot): readonly Balance[
   const isLittle = nodes.every((node) => (numberOf(loadOf(node)) ?? 0) < littleDataBytes);
   return [
     ownershipBalance(snapshot),
-    shareOut("cassandra/balance.load", "bytes", nodes, loadOf, { tolerance: isLittle ? null : loadTolerance }),
-    shareOut("cassandra/balance.requests", "per-second", nodes, requestRate),
+    withinCentres(snapshot, (some) =>
+      shareOut("cassandra/balance.load", "bytes", some, loadOf, { tolerance: isLittle ? null : loadTolerance }),
+    ),
+    withinCentres(snapshot, (some) => shareOut("cassandra/balance.requests", "per-second", some, requestRate)),
   ];
+}
+
+/** Each data centre has its own number of nodes and copies, so a node is held against those of its own; the most uneven one tells. */
+function withinCentres({ nodes, places }: CassandraSnapshot, among: (some: readonly Node[]) => Balance): Balance {
+  const centres = new Map(places.map(({ node, told }) => [node, told.dataCentre]));
+  const all = among(nodes);
+  if (all.skew.state === "missing") return all;
+  const [worst = all] = [...new Set(nodes.map((node) => centres.get(node)))]
+    .map((centre) => among(nodes.filter((node) => centres.get(node) === centre)))
+    .sort((one, other) => (numberOf(other.skew) ?? 0) - (numberOf(one.skew) ?? 0));
+  return { ...worst, shares: all.shares };
 }
 
 /** Of the keyspace with most copies, which decides how much a node has to hold. */
 function ownershipBalance(snapshot: CassandraSnapshot): Balance {
-  const { ring, nodes, places, keyspaces } = snapshot;
+  const { ring, places, keyspaces } = snapshot;
   const [widest] = keyspaces
     .filter(({ replicas }) => replicas.length > 0)
     .sort(
@@ -42,5 +55,7 @@ function ownershipBalance(snapshot: CassandraSnapshot): Balance {
     if (share !== undefined) return known(share, "ratio", id);
     return missing(ring === null ? noRing : sentence("cassandra/not-in-ring", { member: node.member }), id);
   };
-  return shareOut("cassandra/balance.ownership", "ratio", nodes, shareOf, { tolerance: shareTolerance });
+  return withinCentres(snapshot, (some) =>
+    shareOut("cassandra/balance.ownership", "ratio", some, shareOf, { tolerance: shareTolerance }),
+  );
 }

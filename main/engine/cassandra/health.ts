@@ -7,6 +7,7 @@ import { ofEachMember, whereAnswersDiffer, wherePartlyRead } from "../shared/mem
 import { isRemoved } from "./away";
 import { levelText, provenRefusedShare, quorumsOf, refusedShare, sidesOf } from "./availability";
 import { loadRules } from "./health/load";
+import { historyMs } from "./repair-history";
 import { judgedTables, lastRepaired } from "./repaired";
 import { copiesOf } from "./ring";
 import { isProvenAway, isServing, servedKeyspaces, type CassandraSnapshot, type Node } from "./snapshot";
@@ -239,7 +240,9 @@ export const cassandraHealth: readonly Rule[] = [
           evidence: history === undefined ? [] : [history.id],
         };
         if (typeof repaired === "object" && repaired !== null) return [{ ...seen, cannotTell: repaired }];
-        return [seen];
+        return repaired === null && graceMs > historyMs
+          ? [{ ...seen, cannotTell: sentence("cassandra/history-too-short") }]
+          : [seen];
       }),
   },
   {

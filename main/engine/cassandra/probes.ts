@@ -1,4 +1,4 @@
-import type { Probe } from "../../probe/probe";
+import type { Probe, Readings } from "../../probe/probe";
 import { keeperProbe, type Keeper } from "../shared/keeper";
 import { activityProbe, type Activity } from "../shared/process-activity";
 import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
@@ -9,6 +9,7 @@ import { parseRepairHistory, type RepairHistory } from "./repair-history";
 import { cqlCall, type CassandraSite } from "./settings";
 import { storageProbe, type Storage } from "./storage";
 import { parseStreams, streamsStatement, type Stream } from "./streams";
+import { isOpen } from "./views";
 import {
   type ToldNode,
   type LocalNode,
@@ -66,6 +67,21 @@ const seldomMs = 30_000;
 
 const rarelyMs = 300_000;
 
+const historyReaders = 3;
+
+/**
+ * The rows of the history lie spread over the cluster: whichever node is asked, all have to read, and the answer is the same. So only the first
+ * living nodes of each data centre are, by their addresses.
+ */
+function isAmongFirst({ local, peers, outbound }: Readings<CassandraProbes>): boolean {
+  if (local.kind !== "value") return false;
+  const own = local.value;
+  const before = (peers.kind === "value" ? peers.value : []).filter(
+    ({ address, dataCentre }) => dataCentre === own.dataCentre && address < own.address && isOpen(address, outbound),
+  );
+  return before.length < historyReaders;
+}
+
 export function cassandraProbes(site: CassandraSite): CassandraProbes {
   const table = <T>(statement: string, parse: (text: string) => T, everyMs = 0): Probe<T> => ({
     ask: cqlCall(site, statement),
@@ -108,7 +124,6 @@ export function cassandraProbes(site: CassandraSite): CassandraProbes {
       parseRepairs,
       seldomMs,
     ),
-    // Its rows lie spread over the cluster.
     repairHistory: {
       ...table(
         "SELECT JSON keyspace_name, columnfamily_names, started_at, successful_ranges, options FROM system_distributed.parent_repair_history",
@@ -119,6 +134,7 @@ export function cassandraProbes(site: CassandraSite): CassandraProbes {
       maxBytes: 32 << 20,
       deadlineMs: 15_000,
       asked: "in-cycles",
+      isNeeded: isAmongFirst,
     },
     options: table(
       "SELECT JSON name, value FROM system_views.settings WHERE name IN ('max_hint_window', 'authenticator', 'authenticator.class_name')",

@@ -4,6 +4,9 @@ import { spanOf, type TokenSpan } from "./subranges";
 /** Of each table, as `keyspace.table`, since when every row of it was repaired; null while a part of its ring never was. */
 export type RepairHistory = ReadonlyMap<string, number | null>;
 
+/** For so long Cassandra keeps a repair in its history. */
+export const historyMs = 30 * 24 * 3_600_000;
+
 interface Repaired {
   readonly startedAt: number;
   readonly ranges: readonly TokenSpan[];
@@ -14,7 +17,6 @@ interface Repaired {
  * [{"keyspace_name": "shop", "columnfamily_names": ["orders"], "started_at": "2026-12-17 17:01:02.936Z",
  *   "successful_ranges": ["(-1537228672809129308,-768614336404564658]"], "options": {"previewKind": "NONE", "hosts": "", …}}]
  * ```
- * Cassandra keeps these for thirty days.
  */
 export function parseRepairHistory(text: string): RepairHistory {
   const what = "the history of repairs";

@@ -68,11 +68,16 @@ export interface CassandraSnapshot {
   readonly options: Options | null;
 }
 
+/** Those that have copies; people may give theirs a name that begins the same. */
+const ownKeyspaces = ["system_auth", "system_distributed", "system_traces"];
+
 export function snapshotCassandra(members: readonly Probed[]): CassandraSnapshot {
   const nodes = members.map((one) => nodeOf(one, members));
   const told = layoutOfMost(nodes);
   const ring = told === null ? null : ringOf(told);
-  const keyspaces = firstValue(nodes, ({ keyspaces: reading }) => reading) ?? [];
+  const sharers = schemaSharers(nodes);
+  const byMost = nodes.toSorted((one, other) => (sharers.get(other) ?? 0) - (sharers.get(one) ?? 0));
+  const keyspaces = firstValue(byMost, ({ keyspaces: reading }) => reading) ?? [];
   return {
     nodes,
     ring,
@@ -81,15 +86,22 @@ export function snapshotCassandra(members: readonly Probed[]): CassandraSnapshot
       .filter(({ replication }) => replication.kind !== "local")
       .map((one) => ({
         ...one,
-        isOwn: /^system(?:_|$)/.test(one.name),
+        isOwn: ownKeyspaces.includes(one.name),
         replicas: ring === null ? [] : replicasOf(ring, one.replication),
       })),
-    tables: firstValue(nodes, ({ tables }) => tables) ?? [],
+    tables: firstValue(byMost, ({ tables }) => tables) ?? [],
     options: optionsOf(nodes),
   };
 }
 
-/** What all nodes tell alike, from the first that tells it. */
+/** Of each node that answers, how many have its schema. */
+export function schemaSharers(nodes: readonly Node[]): ReadonlyMap<Node, number> {
+  const told = nodes.flatMap((node) =>
+    node.local.kind === "value" ? [{ node, schema: node.local.value.schema }] : [],
+  );
+  return new Map(told.map(({ node, schema }) => [node, told.filter((one) => one.schema === schema).length]));
+}
+
 function firstValue<T>(nodes: readonly Node[], readingOf: (readings: Node["readings"]) => Reading<T>): T | null {
   for (const { readings } of nodes) {
     const reading = readingOf(readings);
@@ -134,6 +146,9 @@ const kinds: ReadonlyMap<string, Answering> = new Map([
   ["MOVING", "moving"],
 ]);
 
+/** By a status of the gossip. */
+export const ringChangeOf = (status: string): Answering | null => kinds.get(status) ?? null;
+
 function standingOf(
   member: string,
   address: string,
@@ -144,7 +159,7 @@ function standingOf(
   if (local.kind === "value") {
     const status = heardOf(address, gossip)?.status ?? "";
     const hasPeers = gossip.kind === "value" && gossip.value.length > 1;
-    return { kind: status === "shutdown" && hasPeers ? "withdrawn" : (kinds.get(status) ?? "normal") };
+    return { kind: status === "shutdown" && hasPeers ? "withdrawn" : (ringChangeOf(status) ?? "normal") };
   }
   const receivers = members.filter(({ site, readings, previous: before }) => {
     const [now, then] = [heardOf(address, readings.gossip), heardOf(address, before?.gossip)];

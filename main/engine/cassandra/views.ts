@@ -1,9 +1,13 @@
-import type { Reading, Readings } from "../../probe/probe";
+import type { Reading } from "../../probe/probe";
 import type { Gossip, Link } from "./answers";
-import type { CassandraProbes } from "./probes";
 
 /** Whether one node hears another; `unknown` until two looks can be compared. */
 export type View = "up" | "down" | "unknown";
+
+interface Look {
+  readonly gossip: Reading<readonly Gossip[]>;
+  readonly outbound: Reading<readonly Link[]>;
+}
 
 /** Said by a node that has stopped its gossip, and by one that gets its rows back in its old place. It is asked for no rows, whatever is open to it. */
 const takesNoPart = ["shutdown", "hibernate"];
@@ -26,8 +30,8 @@ export function isOpen(address: string, links: Reading<readonly Link[]>): boolea
  */
 export function viewsOf(
   own: string,
-  { gossip, outbound }: Readings<CassandraProbes>,
-  previous: Readings<CassandraProbes> | undefined,
+  { gossip, outbound }: Look,
+  previous: Look | undefined,
 ): ReadonlyMap<string, View> {
   if (gossip.kind !== "value" || outbound.kind !== "value") return new Map();
   return new Map(

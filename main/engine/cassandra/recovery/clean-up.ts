@@ -3,6 +3,7 @@ import type { RecoveryAction, Step } from "../../engine";
 import { layout } from "../../shared/member-process";
 import { servedKeyspaces, type CassandraSnapshot, type Node } from "../snapshot";
 import { checks, holds, nodetoolObjections } from "./judges";
+import { leftOut, nodesInRing } from "./whole-ring";
 
 /** The only target there is: the whole ring. */
 const everyone = "all";
@@ -18,7 +19,7 @@ export const cleanUp: RecoveryAction<CassandraSnapshot> = {
 
   objections: (snapshot) => {
     const away = checks.allUp(snapshot);
-    const serving = snapshot.nodes.map(({ member }) => member);
+    const serving = nodesInRing(snapshot).map(({ member }) => member);
     const tables = snapshot.tables.filter(({ keyspace }) =>
       servedKeyspaces(snapshot).some(({ name }) => name === keyspace),
     );
@@ -32,14 +33,14 @@ export const cleanUp: RecoveryAction<CassandraSnapshot> = {
 
   plan: (snapshot) => {
     const newestTableAt = snapshot.tables.reduce((newest, { createdAt }) => Math.max(newest, createdAt ?? 0), 0);
-    const steps = snapshot.nodes.map((node) => cleanUpStep(node, newestTableAt));
+    const steps = nodesInRing(snapshot).map((node) => cleanUpStep(node, newestTableAt));
     return {
       steps,
-      warnings: [sentence("cassandra/warning.clean-up")],
+      warnings: [sentence("cassandra/warning.clean-up"), ...leftOut(snapshot)],
       assumptions: layout("cassandra", snapshot.nodes),
       // Each step was shown before the next was sent; what the first nodes logged may be gone from their logs when the last one is done.
       goal: steps.at(-1)?.postconditions ?? [],
-      objections: snapshot.nodes.flatMap(({ readings: { cleanups } }) =>
+      objections: nodesInRing(snapshot).flatMap(({ readings: { cleanups } }) =>
         cleanups.kind === "value" ? [] : [cleanups.reason],
       ),
     };

@@ -7,6 +7,7 @@ import { isServing, nodeIn, placeIn, type CassandraSnapshot } from "../snapshot"
 import { spanText } from "../subranges";
 import { ringChecks } from "./ring-checks";
 import { sparingAtChosen, sparingOf, sparingText, type Sparing } from "./sparing";
+import { whileRingChanges } from "./whole-ring";
 
 /** A repair that is to be newer than those known before. */
 interface OfRepair extends OfMember {
@@ -65,7 +66,7 @@ export const {
           (nodes) => nodes.filter((at) => !isOwn(now.places[at]?.node)).length < one.level.needs,
         ),
     }));
-    return refusedWithout(now, members, levels);
+    return whileRingChanges(now) ?? refusedWithout(now, members, levels);
   },
   allUp: (now) => {
     const away = now.places.filter(({ node, state, missedBy }) =>
@@ -73,7 +74,7 @@ export const {
     );
     if (now.places.length === 0) return sentence("cassandra/no-ring");
     return away.length === 0
-      ? null
+      ? whileRingChanges(now)
       : sentence("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
   },
   repaired: (now, { member, keyspace, after, subranges }: OfRepair) => {

@@ -1,7 +1,7 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import { levelsWeakened, movesFrom, withoutPlace, type Moves } from "../moves";
 import { copiesOf } from "../ring";
-import type { CassandraSnapshot, Place, Spread } from "../snapshot";
+import { servedKeyspaces, type CassandraSnapshot, type Place, type Spread } from "../snapshot";
 import type { OfPlace } from "./ring-checks";
 
 /** Full disks take days to copy. */
@@ -18,6 +18,15 @@ export function keyspacesTooWide(snapshot: CassandraSnapshot, { told }: Place): 
       ? inCentre <= (replication.copies.get(told.dataCentre) ?? 0)
       : places.length <= copiesOf(replication),
   );
+}
+
+/** A warning of keyspaces without a second copy: Cassandra goes on without what the dead node kept of them. */
+export function rowsLost(snapshot: CassandraSnapshot, member: string): readonly Sentence[] {
+  const keyspaces = servedKeyspaces(snapshot)
+    .filter(({ replication }) => copiesOf(replication) === 1)
+    .map(({ name }) => name)
+    .join(", ");
+  return keyspaces === "" ? [] : [sentence("cassandra/warning.rows-lost", { member, keyspaces })];
 }
 
 /** What is known beforehand of a node that leaves the ring: how much is copied, to whom, what may fail no more, and who has no room for it. */

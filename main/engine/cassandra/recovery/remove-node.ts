@@ -2,12 +2,12 @@ import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction, Step } from "../../engine";
 import { keepDown } from "../../shared/keep-down";
 import { layout, nothingToDo } from "../../shared/member-process";
-import { copiesOf } from "../ring";
-import { isServing, noRing, servedKeyspaces, type CassandraSnapshot, type Node, type Place } from "../snapshot";
+import { isServing, noRing, type CassandraSnapshot, type Node, type Place } from "../snapshot";
 import { checks, holds, nodetoolObjections } from "./judges";
-import { copyMs, identityOf, keyspacesTooWide, leavingPreview } from "./leaving";
+import { copyMs, identityOf, keyspacesTooWide, leavingPreview, rowsLost } from "./leaving";
 import { barredStep } from "./own-disks";
 import { placeNamed } from "./ring-checks";
+import { nodesInRing } from "./whole-ring";
 
 /** Gives the tokens of a dead node to the others, which copy from one another what it kept. */
 export const removeNode: RecoveryAction<CassandraSnapshot> = {
@@ -31,16 +31,16 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
     const isSeen = node?.standing.kind === "stopped";
     const lock = isSeen ? barredStep(node) : undefined;
     const down = isSeen ? keepDown("cassandra", node, lock && { lock }) : null;
-    const lost = onlyCopies(snapshot);
+    const lost = rowsLost(snapshot, target);
     const wide = keyspacesTooWide(snapshot, place);
-    const isRisk = !isSeen || lost !== "";
+    const isRisk = !isSeen || lost.length > 0;
     const preview = leavingPreview(snapshot, place);
     return {
       steps: [...(down?.steps ?? []), removeStep(place, by)],
       warnings: [
         ...preview.warnings,
         ...(isSeen ? [] : [sentence("cassandra/warning.not-seen-down", { member: target })]),
-        ...(lost === "" ? [] : [sentence("cassandra/warning.rows-lost", { member: target, keyspaces: lost })]),
+        ...lost,
         ...(wide.length === 0
           ? []
           : [sentence("cassandra/warning.too-few-nodes", { keyspaces: wide.map(({ name }) => name).join(", ") })]),
@@ -60,16 +60,8 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
 };
 
 /** The first that serves and has its tool. */
-function witnessOf({ nodes }: CassandraSnapshot): Node | undefined {
-  return nodes.find((node) => isServing(node) && node.site.settings.nodetool !== "");
-}
-
-/** Keyspaces without a second copy: what the dead node kept of them is gone with it. */
-function onlyCopies(snapshot: CassandraSnapshot): string {
-  return servedKeyspaces(snapshot)
-    .filter(({ replication }) => copiesOf(replication) === 1)
-    .map(({ name }) => name)
-    .join(", ");
+function witnessOf(snapshot: CassandraSnapshot): Node | undefined {
+  return nodesInRing(snapshot).find((node) => isServing(node) && node.site.settings.nodetool !== "");
 }
 
 function objectionsTo(snapshot: CassandraSnapshot, place: Place): readonly Sentence[] {

@@ -20,13 +20,13 @@ const leastRoundMs = 3_600_000;
 
 /** All that has copies to compare. Their number is a power of two, so that it stays while the data grow a little. */
 export function subrangesToRepair(
-  { ring, nodes, places, keyspaces }: CassandraSnapshot,
+  { ring, places, keyspaces }: CassandraSnapshot,
   keyspace: string,
 ): readonly Subrange[] {
   const replicas = keyspaces.find(({ name }) => name === keyspace)?.replicas;
   if (ring === null || replicas === undefined) return [];
   // A node that does not tell its size may be large.
-  const bytes = nodes.reduce((sum, node) => sum + (numberOf(loadOf(node)) ?? Infinity), 0);
+  const bytes = places.reduce((sum, { node }) => sum + ((node && numberOf(loadOf(node))) ?? Infinity), 0);
   const count = Math.min(mostSubranges, 2 ** Math.ceil(Math.log2(bytes / subrangeBytes)));
   return subrangesOf(ring, count).flatMap((spans, at) => {
     const [by, ...others] = (replicas[at] ?? []).map((holder) => places[holder]?.node);

@@ -7,6 +7,7 @@ import type { CassandraSnapshot, Node } from "../snapshot";
 import { spanText } from "../subranges";
 import { checks, holds, nodetoolObjections } from "./judges";
 import { leftOfRound, subrangesToRepair, type Subrange } from "./repair-round";
+import { nodesInRing } from "./whole-ring";
 
 /** A large node may need a day for its part, and rests in between. */
 const repairMs = 2 * 24 * 3_600_000;
@@ -24,7 +25,8 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
   objections: (snapshot) => {
     const away = checks.allUp(snapshot);
     const strangers = snapshot.places.filter(({ node }) => node === null).map(({ name }) => name);
-    const running = snapshot.nodes.filter(
+    const nodes = nodesInRing(snapshot);
+    const running = nodes.filter(
       ({ readings: { repairs } }) => repairs.kind === "value" && repairs.value.some(({ isDone }) => !isDone),
     );
     const reasons: readonly (Sentence | null)[] = [
@@ -36,12 +38,12 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
     ];
     return [
       ...reasons.filter((reason) => reason !== null),
-      ...snapshot.nodes.flatMap(({ readings: { repairs } }) =>
+      ...nodes.flatMap(({ readings: { repairs } }) =>
         away !== null || repairs.kind === "value" ? [] : [repairs.reason],
       ),
       ...nodetoolObjections(
         snapshot,
-        snapshot.nodes.map(({ member }) => member),
+        nodes.map(({ member }) => member),
       ),
     ];
   },

@@ -7,7 +7,7 @@ import { isRemoved } from "../away";
 import { loadToldOf } from "../moves";
 import { noRing, placeIn, type CassandraSnapshot, type Node, type Place } from "../snapshot";
 import { checks, holds } from "./judges";
-import { copyMs, identityOf, roomUnread } from "./leaving";
+import { copyMs, identityOf, roomUnread, rowsLost } from "./leaving";
 import { besideSeeds, hasRoomRead, keepAside, keptSuffix, storageObjections } from "./own-disks";
 
 /** Starts a dead node empty: it takes the dead one's tokens and gets its rows from the other copies. What it had is kept aside. */
@@ -31,9 +31,11 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
     const aside = keepAside(node, suffix);
     const bytes = loadToldOf(snapshot, place);
     const join = startAnew(place, node);
+    const lost = rowsLost(snapshot, target);
     return {
       steps: [...keepDown("cassandra", node).steps, ...aside, ...besideSeeds(node, [join])],
       warnings: [
+        ...lost,
         bytes === null
           ? sentence("cassandra/warning.copied-back-untold", { member: target })
           : sentence("cassandra/warning.copied-back", { member: target, bytes }),
@@ -46,6 +48,7 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
       assumptions: layout("cassandra", snapshot.nodes),
       goal: [...join.postconditions, holds.serves(target)],
       objections: storageObjections(node, bytes),
+      ...(lost.length > 0 && { risk: "R3" as const }),
     };
   },
 };

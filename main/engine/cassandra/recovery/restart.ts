@@ -1,11 +1,12 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
 import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
-import { awayAtLeastMs, firstToForget, isRemoved, missesWritesMs } from "../away";
-import { nodeIn, type CassandraSnapshot, type Node } from "../snapshot";
+import { awayTooLong, hasServedFor, isRemoved, missesWritesMs } from "../away";
+import { nodeIn, schemaSharers, type CassandraSnapshot, type Node } from "../snapshot";
 import { checks, holds } from "./judges";
 import { thinKeyspaces } from "./sparing";
 import { restartSteps, servesWithinMs } from "./steps";
+import { changingPlace } from "./whole-ring";
 
 /** Drains and restarts one node, or starts one that is stopped, or ends one that hangs and starts it. */
 export const restartNode: RecoveryAction<CassandraSnapshot> = {
@@ -30,30 +31,38 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
     const node = nodeIn(snapshot, target);
     if (node === null) return nothingToDo;
     const isRunning = node.standing.kind === "normal";
-    const thin = thinKeyspaces(snapshot);
     const back = [holds.serves(target)];
     return {
       steps: restartSteps(node, isRunning ? [holds.rowsWithout(target)] : [], back),
-      warnings: [
-        ...(isRunning && thin !== ""
-          ? [sentence("cassandra/warning.few-copies", { member: target, keyspaces: thin })]
-          : []),
-        ...(!isRunning && missesWritesMs(snapshot, node) === null
-          ? [sentence("cassandra/warning.time-away", { member: target })]
-          : []),
-      ],
+      warnings: isRunning ? stopWarnings(snapshot, target) : startWarnings(snapshot, node),
       assumptions: layout("cassandra", snapshot.nodes),
       goal: back,
+      ...(!isRunning && awayTooLong(snapshot, node) !== null && { risk: "R3" as const }),
     };
   },
 };
 
+function stopWarnings(snapshot: CassandraSnapshot, member: string): readonly Sentence[] {
+  const [keyspaces, changing] = [thinKeyspaces(snapshot), changingPlace(snapshot)];
+  return [
+    ...(keyspaces === "" ? [] : [sentence("cassandra/warning.few-copies", { member, keyspaces })]),
+    ...(changing === null ? [] : [sentence("cassandra/warning.ring-changes", { ...changing })]),
+  ];
+}
+
+function startWarnings(snapshot: CassandraSnapshot, node: Node): readonly Sentence[] {
+  const tooLong = awayTooLong(snapshot, node);
+  if (tooLong !== null) return [sentence("cassandra/warning.away-too-long", { ...tooLong })];
+  return missesWritesMs(snapshot, node) === null
+    ? [sentence("cassandra/warning.time-away", { member: node.member })]
+    : [];
+}
+
 /** A node that missed a change of the schema may go on without it (4.1); it takes that of the others when it starts. */
 function rarestSchemaFirst({ nodes }: CassandraSnapshot): readonly Node[] {
-  const schemas = nodes.flatMap(({ local }) => (local.kind === "value" ? [local.value.schema] : []));
-  const sharedBy = ({ local }: Node): number =>
-    local.kind === "value" ? schemas.filter((schema) => schema === local.value.schema).length : schemas.length;
-  return nodes.toSorted((one, other) => sharedBy(one) - sharedBy(other));
+  const sharers = schemaSharers(nodes);
+  const rank = (node: Node): number => sharers.get(node) ?? nodes.length;
+  return nodes.toSorted((one, other) => rank(one) - rank(other));
 }
 
 function objectionsTo(snapshot: CassandraSnapshot, node: Node): readonly Sentence[] {
@@ -86,8 +95,11 @@ function deletedRowsReturn(snapshot: CassandraSnapshot, node: Node): readonly Se
   const { storage } = node.readings;
   if (isRemoved(snapshot, node)) return [sentence("cassandra/is-removed", { member })];
   if (storage.kind === "value" && storage.value.isBarred) return [sentence("cassandra/is-barred", { member })];
-  const [awayMs, first] = [awayAtLeastMs(snapshot, node), firstToForget(snapshot)];
-  if (first === null || awayMs < first.graceMs) return [];
-  const table = `${first.keyspace}.${first.table}`;
-  return [sentence("cassandra/away-too-long", { member, awayMs, table, graceMs: first.graceMs })];
+  const tooLong = awayTooLong(snapshot, node);
+  if (tooLong === null) return [];
+  // After the whole ring was off each node was away too long, and none can be replaced before the others are back: then a person answers for it.
+  const mayBeReplaced = checks.othersUp(snapshot, { member }) === null;
+  return mayBeReplaced || hasServedFor(snapshot, tooLong.graceMs)
+    ? [sentence("cassandra/away-too-long", { ...tooLong })]
+    : [];
 }

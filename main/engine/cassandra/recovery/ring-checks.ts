@@ -6,6 +6,7 @@ import { copiesOf } from "../ring";
 import { isServing, nodeIn, servedKeyspaces, type CassandraSnapshot, type Node, type Place } from "../snapshot";
 import { isOpen } from "../views";
 import { whileCopying } from "./copying";
+import { whileRingChanges } from "./whole-ring";
 
 /** A place of the ring by its holder's identity: another node may get its address, or its name. */
 export interface OfPlace extends OfMember {
@@ -48,7 +49,7 @@ export const ringChecks = {
         : node.standing.kind !== "normal" || missedBy.some((witness) => witness.member !== member),
     );
     return away.length === 0
-      ? null
+      ? whileRingChanges(now)
       : sentence("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
   },
   /** Nobody hears it, and its own host, where it can be asked, shows no process: one that is cut off, hangs or refuses this login still runs. */

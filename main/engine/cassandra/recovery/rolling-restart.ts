@@ -6,6 +6,7 @@ import type { CassandraSnapshot, Node } from "../snapshot";
 import { checks, holds } from "./judges";
 import { sparingOf, thinKeyspaces } from "./sparing";
 import { restartSteps, servesWithinMs } from "./steps";
+import { leftOut, nodesInRing } from "./whole-ring";
 
 /**
  * Drains and restarts every node, one after the other. Its target is the consistency level that clients use: the next node is stopped only while all
@@ -20,7 +21,7 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   objections: (snapshot) => {
     const away = checks.allUp(snapshot);
     if (away !== null) return [away];
-    return snapshot.nodes.flatMap((node) => controlObjections("cassandra", node));
+    return nodesInRing(snapshot).flatMap((node) => controlObjections("cassandra", node));
   },
   targets: (snapshot) => {
     const isSpread = sparingOf(snapshot).some(({ level }) => level.name === "LOCAL_QUORUM");
@@ -35,7 +36,7 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   plan: (snapshot, level) => {
     const thin = thinKeyspaces(snapshot);
     return {
-      steps: snapshot.nodes.flatMap((node) =>
+      steps: nodesInRing(snapshot).flatMap((node) =>
         turnOf(
           node.member,
           restartSteps(
@@ -45,7 +46,10 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
           ),
         ),
       ),
-      warnings: thin === "" ? [] : [sentence("cassandra/warning.few-copies-each", { keyspaces: thin })],
+      warnings: [
+        ...(thin === "" ? [] : [sentence("cassandra/warning.few-copies-each", { keyspaces: thin })]),
+        ...leftOut(snapshot),
+      ],
       assumptions: layout("cassandra", snapshot.nodes),
       goal: [holds.allUp()],
     };
@@ -82,7 +86,9 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
   },
 };
 
-function racksIn({ nodes, places }: CassandraSnapshot): readonly (readonly Node[])[] {
-  const racks = new Map(places.map(({ node, told }) => [node?.member, JSON.stringify([told.dataCentre, told.rack])]));
-  return byRack(nodes, ({ member }) => racks.get(member) ?? null);
+function racksIn(snapshot: CassandraSnapshot): readonly (readonly Node[])[] {
+  const racks = new Map(
+    snapshot.places.map(({ node, told }) => [node?.member, JSON.stringify([told.dataCentre, told.rack])]),
+  );
+  return byRack(nodesInRing(snapshot), ({ member }) => racks.get(member) ?? null);
 }
