@@ -118,6 +118,27 @@ export class LiveRing {
     await this.console.read();
   }
 
+  /**
+   * A replacement gives up where no gossip has reached it within its ring delay, and the lab's one second is too short for that on a busy machine.
+   * One that did give up starts no more, so it gets back what it had.
+   */
+  async prepareReplacement(host: string): Promise<void> {
+    const before = `${configuration}.before`;
+    this.mend.push(() =>
+      this.lab.run(
+        host,
+        `systemctl -q is-active cassandra && exit
+cp -p ${before} ${configuration}
+for kept in /var/lib/cassandra/*.kept-*; do [ ! -e "$kept" ] || { rm -rf "\${kept%.kept-*}"; mv "$kept" "\${kept%.kept-*}"; }; done`,
+      ),
+    );
+    await this.lab.run(
+      host,
+      `cp -p ${configuration} ${before}
+sed -i 's/ring_delay_ms=[0-9]*/ring_delay_ms=10000/' /etc/systemd/system/cassandra.service; systemctl daemon-reload`,
+    );
+  }
+
   /** A node that left the ring comes back as a new one, with the tokens of its configuration. */
   async joinAnew(host: string): Promise<void> {
     await this.lab.run(

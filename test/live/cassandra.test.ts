@@ -433,6 +433,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     const ownTokens = `nodetool ring | awk '$1 == "${address}" { print $NF }'`;
     const tokens = await lab.run(first, ownTokens);
     await thirdDead();
+    await ring.prepareReplacement(third);
     await ring.untilUnheard(third);
     await console.until((seen) => offered(seen).includes(`cassandra/replace-node ${third}`));
     expect(outcome(await console.recover("cassandra/replace-node", third))).toBe("done");
