@@ -21,3 +21,8 @@ it("refuses an answer to another login, and a cost that gives the password away 
   await expect(reply(serverFirst.replace("4096", "1"))).rejects.toThrow("1 rounds");
   await expect(reply(serverFirst.replace("4096", "99999999"))).rejects.toThrow("rounds");
 });
+
+it("takes a password as it was typed, as Kafka does: a full-width letter is not the narrow one", async () => {
+  const proof = (password: string): Promise<string> => scram("sha256", "user", password, nonce).reply(serverFirst);
+  expect(await proof("ｐencil")).not.toBe(await proof("pencil"));
+});

@@ -30,13 +30,8 @@ export function scram(hash: ScramHash, user: string, password: string, nonce: st
         throw new Error(`an answer to another login: ${serverFirst}`);
       if (!(count >= fewestRounds && count <= mostRounds)) throw new Error(`${rounds} rounds of hashing`);
       const bytes = createHash(hash).digest().length;
-      const salted = await promisify(pbkdf2)(
-        password.normalize("NFKC"),
-        Buffer.from(salt, "base64"),
-        count,
-        bytes,
-        hash,
-      );
+      // The RFC would have the password normalised; Kafka takes its bytes as they are.
+      const salted = await promisify(pbkdf2)(password, Buffer.from(salt, "base64"), count, bytes, hash);
       const clientKey = keyed(salted, "Client Key");
       const last = `c=biws,r=${joint}`;
       const said = `${bare},${serverFirst},${last}`;
