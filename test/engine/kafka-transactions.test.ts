@@ -63,7 +63,12 @@ function seen(now: OfEach, before: OfEach = now): ReturnType<typeof snapshotKafk
 const standings = (snapshot: ReturnType<typeof seen>) =>
   snapshot.transactions.map(({ partition, standing }) => [partition, standing.kind]);
 const found = (snapshot: ReturnType<typeof seen>) =>
-  groupRules.flatMap((rule) => rule.find(snapshot).map(({ facts }) => [rule.code, facts["partition"]]));
+  groupRules.flatMap((rule) =>
+    rule
+      .find(snapshot)
+      .filter(({ cannotTell }) => cannotTell === undefined)
+      .map(({ facts }) => [rule.code, facts["partition"]]),
+  );
 
 const told: OfEach = { k1: { openWrites }, k2: { transactions }, k3: { idleProducers } };
 

@@ -10,7 +10,9 @@ export function answered(what: string, text: string): JsonObject {
 }
 
 /** `NOT_LEADER_OR_FOLLOWER`: of the controllers only the one that leads tells of the quorum. */
-const notLeader = 6;
+export const notLeader = 6;
+/** `UNKNOWN_TOPIC_OR_PARTITION`: it was deleted since it was listed. */
+export const deleted = 3;
 
 export function refuse(part: JsonObject): void {
   const error = part.has("errorCode") ? part.number("errorCode") : 0;
@@ -200,7 +202,9 @@ export const topicSettings = ["min.insync.replicas", uncleanSetting, ...throttle
 
 /** `DescribeConfigs` of every topic */
 export function parseConfigs(text: string): Configs {
-  const topics = answered("the topics' settings", text).objects("results");
+  const topics = answered("the topics' settings", text)
+    .objects("results")
+    .filter((topic) => topic.number("errorCode") !== deleted);
   topics.forEach(refuse);
   return {
     leastInSync: new Map(

@@ -1,12 +1,13 @@
 import type { Consistency, FactTable } from "../../../contract/consistency";
-import { sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/sentence";
+import type { Reading } from "../../probe/probe";
 import { factTable } from "../shared/fact-table";
 import { figureOf, nothing } from "../shared/figure-of";
 import { compareWitnesses } from "../shared/witnesses";
-import { behindMs, progressOf } from "./groups";
-import { nameOfPartition } from "./answers";
+import { behindMs, progressOf, type Group, type Progress } from "./groups";
+import { nameOfPartition, type OwnView } from "./answers";
 import { failedOn, lostWithFailed } from "./directories";
-import { controllersOf, nameOf, usesZooKeeper, type KafkaSnapshot, type Server } from "./snapshot";
+import { controllersOf, nameOf, unwatchedBrokers, usesZooKeeper, type KafkaSnapshot, type Server } from "./snapshot";
 
 const listedPartitions = 200;
 const listedGroups = 200;
@@ -33,10 +34,14 @@ function leaderWitnesses(snapshot: KafkaSnapshot): Consistency["witnesses"] {
   if (usesZooKeeper(snapshot))
     return [compareWitnesses("kafka/claim.leader", snapshot.servers, ({ served }) => figureOf(served, "text", named))];
   const controllers = controllersOf(snapshot);
+  const viewOf = (unit: "text" | "count", pick: (view: OwnView) => string | number | Sentence) => (one: Server) =>
+    figureOf(one.ownView, unit, snapshot.gone.has(one.nodeId) ? () => sentence("kafka/view-of-the-past") : pick);
   return [
-    compareWitnesses("kafka/claim.leader", controllers, ({ ownView }) => figureOf(ownView, "text", named)),
-    compareWitnesses("kafka/claim.epoch", controllers, ({ ownView }) =>
-      figureOf(ownView, "count", ({ epoch }) => epoch),
+    compareWitnesses("kafka/claim.leader", controllers, viewOf("text", named)),
+    compareWitnesses(
+      "kafka/claim.epoch",
+      controllers,
+      viewOf("count", ({ epoch }) => epoch),
     ),
   ];
 }
@@ -63,41 +68,52 @@ function partitionTable(snapshot: KafkaSnapshot): FactTable {
   });
 }
 
+/** Every broker has answered all this; what one tells that is out of service is not used. */
+function isToldByAll(snapshot: KafkaSnapshot, readingsOf: (server: Server) => readonly Reading<unknown>[]): boolean {
+  const tells = (one: Server): boolean =>
+    one.standing.kind !== "fenced" && readingsOf(one).every(({ kind }) => kind === "value");
+  const brokers = snapshot.servers.filter(({ site }) => site.settings.isBroker);
+  return unwatchedBrokers(snapshot).length === 0 && brokers.every(tells);
+}
+
 /** As `kafka-consumer-groups --describe` tells it, all partitions of a group together. */
-function groupTable({ groups, servers }: KafkaSnapshot): FactTable {
+function groupTable(snapshot: KafkaSnapshot): FactTable {
+  const { groups, servers } = snapshot;
   const brokers = servers.filter(({ site }) => site.settings.isBroker);
   return factTable({
     name: "kafka/table.groups",
     rows: groups.slice(0, listedGroups).map((of) => ({ subject: of.name, from: of.evidence, of })),
     columns: [
       ["kafka/column.state", "text", ({ state }) => state],
-      ["kafka/column.waiting", "count", ({ waiting }) => waiting ?? sentence("kafka/offsets-untold")],
+      ["kafka/column.waiting", "count", (group) => group.waiting ?? whyNoLag(group)],
+      ["kafka/column.behind", "duration", lately((group) => behindMs(group) ?? sentence("kafka/no-new-messages"))],
+      ["kafka/column.read", "per-second", lately((_group, { read, seconds }) => read / seconds)],
       [
-        "kafka/column.behind",
-        "duration",
-        (group) =>
-          behindMs(group) ?? sentence(group.since === null ? "kafka/needs-two-readings" : "kafka/no-new-messages"),
-      ],
-      [
-        "kafka/column.read",
+        "kafka/column.growth",
         "per-second",
-        (group) => {
-          const progress = progressOf(group);
-          return progress === null || group.since === null
-            ? sentence("kafka/needs-two-readings")
-            : progress.read / group.since.seconds;
-        },
+        lately((_group, { waiting, waitingBefore, seconds }) => (waiting - waitingBefore) / seconds),
       ],
     ],
-    complete:
-      groups.length <= listedGroups &&
-      brokers.every(({ groupReadings }) => groupReadings.every(({ kind }) => kind === "value")),
+    complete: groups.length <= listedGroups && isToldByAll(snapshot, ({ groupReadings }) => groupReadings),
     evidence: brokers.flatMap(({ groupReadings }) => groupReadings.map(({ evidence }) => evidence.id)),
   });
 }
 
+const whyNoLag = ({ committed }: Group): Sentence =>
+  sentence(committed?.size === 0 ? "kafka/nothing-committed" : "kafka/offsets-untold");
+
+/** What is worked out from two readings; of a part of its partitions it would look better than it is. */
+function lately(pick: (group: Group, progress: Progress) => number | Sentence): (group: Group) => number | Sentence {
+  return (group) => {
+    if (group.waiting === null) return whyNoLag(group);
+    const progress = progressOf(group);
+    return progress === null ? sentence("kafka/needs-two-readings") : pick(group, progress);
+  };
+}
+
 /** What keeps those back who read committed messages only. */
-function transactionTable({ transactions, servers }: KafkaSnapshot): FactTable {
+function transactionTable(snapshot: KafkaSnapshot): FactTable {
+  const { transactions, servers } = snapshot;
   const brokers = servers.filter(({ site }) => site.settings.isBroker);
   // Of a busy cluster there are always some that have just begun.
   const lasting = transactions.filter(({ isLasting }) => isLasting);
@@ -124,8 +140,7 @@ function transactionTable({ transactions, servers }: KafkaSnapshot): FactTable {
       ],
     ],
     complete:
-      lasting.length <= listedTransactions &&
-      brokers.every(({ transactionReadings }) => transactionReadings.every(({ kind }) => kind === "value")),
+      lasting.length <= listedTransactions && isToldByAll(snapshot, ({ transactionReadings }) => transactionReadings),
     evidence: brokers.flatMap(({ transactionReadings }) => transactionReadings.map(({ evidence }) => evidence.id)),
   });
 }
@@ -168,7 +183,8 @@ function directoryTable(snapshot: KafkaSnapshot): FactTable {
         ({ directory: { disk } }) => disk?.freeBytes ?? sentence("kafka/directory-unread"),
       ],
     ],
-    complete: brokers.every(({ directories }) => directories.kind === "value"),
+    complete:
+      unwatchedBrokers(snapshot).length === 0 && brokers.every(({ directories }) => directories.kind === "value"),
     evidence: brokers.map(({ directories }) => directories.evidence.id),
   });
 }

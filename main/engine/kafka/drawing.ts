@@ -1,6 +1,7 @@
 import type { Drawing, Link } from "../../../contract/topology";
 import { known } from "../shared/figure-of";
-import { controllersOf, kafkaVoting, type KafkaSnapshot } from "./snapshot";
+import { kafkaVoting, quorumEvidence } from "./quorum";
+import { controllersOf, type KafkaSnapshot } from "./snapshot";
 
 /** Who votes, behind the one that leads, and who holds partitions; a server that does both stands with the first. */
 export function kafkaDrawing(snapshot: KafkaSnapshot): Drawing {
@@ -20,6 +21,8 @@ function quorumLinks(snapshot: KafkaSnapshot): Link[] {
   const leader = controllers.find(({ nodeId }) => nodeId === snapshot.quorum?.leader);
   if (leader === undefined) return [];
   const close = new Set(kafkaVoting.inSync(snapshot).map(({ member }) => member));
+  const [fetched = ""] = quorumEvidence(snapshot);
+  const evidence = leader.quorum.kind === "value" ? leader.quorum.evidence.id : fetched;
   return controllers
     .filter((one) => one !== leader)
     .map(({ member, nodeId, standing }) => {
@@ -28,7 +31,7 @@ function quorumLinks(snapshot: KafkaSnapshot): Link[] {
         from: leader.member,
         to: member,
         state: standing.kind === "stopped" ? "cut" : close.has(member) ? "flows" : "unknown",
-        lag: behindMs === null ? null : known(behindMs, "duration", leader.quorum.evidence.id),
+        lag: behindMs === null ? null : known(behindMs, "duration", evidence),
       };
     });
 }

@@ -12,7 +12,7 @@ export interface Group {
   readonly keptBy: string;
   /** Partitions that it ever committed to, with how far. */
   readonly committed: Offsets | null;
-  /** Messages that it has not read yet, of every topic it ever committed to; null where an end or a commit is not known. */
+  /** Messages that it has not read yet, of every topic it ever committed to; null where an end or a commit is not known, or it never committed. */
   readonly waiting: number | null;
   /** What its consumers read now, since the reading before; null until there are two, and where nobody tells what they read. */
   readonly since: Since | null;
@@ -62,18 +62,22 @@ export function groupsIn(members: readonly Member[]): readonly Group[] {
         evidence: readings.committed.evidence.id,
       })),
     )
-    .sort(
-      (one, other) => (other.waiting ?? Infinity) - (one.waiting ?? Infinity) || one.name.localeCompare(other.name),
-    );
+    .sort((one, other) => weightOf(other) - weightOf(one) || one.name.localeCompare(other.name));
 }
+
+/** What is not known may be the most. */
+const weightOf = ({ waiting, committed }: Group): number => waiting ?? (committed?.size === 0 ? 0 : Infinity);
 
 /** Every partition's end, as the broker tells that leads it. */
 function endsIn(all: readonly Told[]): Offsets {
-  return new Map(all.flatMap(({ ends }) => [...(valueOf(ends) ?? [])]));
+  const ends = new Map<string, number>();
+  // Without a list in between: there are tens of thousands.
+  for (const told of all) valueOf(told.ends)?.forEach((end, partition) => ends.set(partition, end));
+  return ends;
 }
 
 function waitingOf(read: Offsets | null, ends: Offsets): number | null {
-  if (read === null) return null;
+  if (read === null || read.size === 0) return null;
   let waiting = 0;
   for (const [partition, offset] of read) {
     const end = ends.get(partition);
@@ -93,10 +97,9 @@ function sinceOf(
 ): Since | null {
   const offsets = valueOf(now.committed)?.get(name);
   const offsetsBefore = valueOf(before.committed)?.get(name);
-  const assigned =
-    state === empty
-      ? [...(offsets?.keys() ?? [])]
-      : (valueOf(now.assigned)?.get(name) ?? valueOf(now.assignedByBroker)?.get(name) ?? null);
+  // While its partitions are shared out anew nobody has any; where that lasts, nobody reads what it read before.
+  const isUnread = state === empty || [now, before].every((told) => assignedTo(name, told)?.length === 0);
+  const assigned = isUnread ? [...(offsets?.keys() ?? [])] : assignedTo(name, now);
   const seconds = (now.committed.evidence.takenAt - before.committed.evidence.takenAt) / 1000;
   if (assigned === null || seconds <= 0) return null;
   const partitions = assigned.flatMap((partition): readonly Read[] => {
@@ -106,19 +109,24 @@ function sinceOf(
     const waitingBefore = Math.max(0, endBefore - atBefore);
     return [{ partition, at, read: at - atBefore, waiting: Math.max(0, end - at), waitingBefore }];
   });
-  return { seconds, partitions };
+  return partitions.length === 0 ? null : { seconds, partitions };
 }
+
+const assignedTo = (name: string, { assigned, assignedByBroker }: Told): readonly string[] | null =>
+  valueOf(assigned)?.get(name) ?? valueOf(assignedByBroker)?.get(name) ?? null;
 
 const sumOf = (reads: readonly Read[], pick: (one: Read) => number): number =>
   reads.reduce((sum, one) => sum + pick(one), 0);
 
-/** How it gets on with what its consumers read; null until that is known. */
-export function progressOf({
-  since,
-}: Group): { readonly read: number; readonly waiting: number; readonly waitingBefore: number } | null {
+/** Of all partitions that its consumers read, together. */
+export interface Progress extends Pick<Read, "read" | "waiting" | "waitingBefore">, Pick<Since, "seconds"> {}
+
+/** How it gets on; null until that is known. */
+export function progressOf({ since }: Group): Progress | null {
   if (since === null) return null;
-  const { partitions } = since;
+  const { partitions, seconds } = since;
   return {
+    seconds,
     read: sumOf(partitions, ({ read }) => read),
     waiting: sumOf(partitions, ({ waiting }) => waiting),
     waitingBefore: sumOf(partitions, ({ waitingBefore }) => waitingBefore),
@@ -128,11 +136,11 @@ export function progressOf({
 /** How long ago the message was written that it reads next, by how fast messages came lately; null where that cannot be told. */
 export function behindMs(group: Group): number | null {
   const progress = progressOf(group);
-  if (progress === null || group.since === null) return null;
-  const { read, waiting, waitingBefore } = progress;
+  if (progress === null) return null;
+  const { read, waiting, waitingBefore, seconds } = progress;
   if (waiting === 0) return 0;
   const written = read + waiting - waitingBefore;
-  return written <= 0 ? null : (waiting / written) * group.since.seconds * 1000;
+  return written <= 0 ? null : (waiting / written) * seconds * 1000;
 }
 
 /** Of what its consumers read, the partitions with more to read than before in which nothing was committed. */

@@ -9,16 +9,8 @@ import { groupRules } from "./health/groups";
 import { setupRules } from "./health/setup";
 import type { JudgedPartition } from "./partitions";
 import { fullShare } from "./placement";
-import {
-  controllersOf,
-  heldBy,
-  kafkaVoting,
-  mayLead,
-  nameOf,
-  notPreferred,
-  type KafkaSnapshot,
-  type Server,
-} from "./snapshot";
+import { kafkaVoting, mayLead, quorumEvidence } from "./quorum";
+import { controllersOf, heldBy, nameOf, notPreferred, type KafkaSnapshot, type Server } from "./snapshot";
 import { leftBehind } from "./throttle";
 import { firstOf, toldOf } from "./told";
 
@@ -156,10 +148,18 @@ export const kafkaHealth: readonly Rule[] = [
   wherePartlyRead("kafka/ServerPartlyRead", ({ servers }) =>
     servers
       .filter(({ standing }) => ["broker", "combined", "fenced"].includes(standing.kind))
-      .map(({ member, site, layout, directories, configs, moving, groupReadings }) => ({
+      .map(({ member, site, layout, directories, configs, moving, groupReadings, openWrites }) => ({
         member,
-        // With ZooKeeper the controller alone tells what is being moved.
-        readings: [layout, directories, configs, ...(site.settings.usesZooKeeper ? [] : [moving]), ...groupReadings],
+        readings: [
+          layout,
+          directories,
+          configs,
+          // With ZooKeeper the controller alone tells what is being moved.
+          ...(site.settings.usesZooKeeper ? [] : [moving]),
+          ...groupReadings,
+          // Without an answer the ends of its partitions have none either, which is told already.
+          ...(openWrites.kind === "not-there" ? [openWrites] : []),
+        ],
       })),
   ),
   {
@@ -170,7 +170,7 @@ export const kafkaHealth: readonly Rule[] = [
       const close = new Set(kafkaVoting.inSync(snapshot).map(({ member }) => member));
       const behind = voters.map(({ id }) => nameOf(snapshot, id)).filter((name) => !close.has(name));
       if (behind.length === 0) return [];
-      const evidence = controllersOf(snapshot).map(({ quorum }) => quorum.evidence.id);
+      const evidence = quorumEvidence(snapshot);
       return [{ subject: cluster, facts: { members: behind.join(", "), voters: voters.length }, evidence }];
     },
   },

@@ -4,12 +4,16 @@ import { votingIfGone } from "../shared/voting";
 import { nameOfPartition } from "./answers";
 import type { Group } from "./groups";
 import type { JudgedPartition } from "./partitions";
-import { kafkaVoting, serverIn, type KafkaSnapshot, type Server } from "./snapshot";
+import { kafkaVoting } from "./quorum";
+import { serverIn, unwatchedBrokers, type KafkaSnapshot, type Server } from "./snapshot";
 import { firstOf } from "./told";
 
 /** Of a server that is broker and controller in one process the worse of the two counts, and nothing is said where only one is known to be well. */
 export function kafkaIfGone(snapshot: KafkaSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
-  const endedBrokers = new Set(snapshot.servers.flatMap((one) => (ended.has(one.member) ? [one.nodeId] : [])));
+  const endedBrokers = new Set([
+    ...snapshot.gone,
+    ...snapshot.servers.flatMap((one) => (ended.has(one.member) ? [one.nodeId] : [])),
+  ]);
   const lost =
     snapshot.layout === null ? null : lostWithEach(snapshot.partitions, new Set(brokersOf(snapshot)), endedBrokers);
   const unsure = unsureWithout(snapshot.partitions);
@@ -98,10 +102,13 @@ function brokerGone(
 type Felt = (partitions: readonly JudgedPartition[]) => { readonly topics: string; readonly groups: string };
 
 /** Tells the topics of some partitions, and the groups that read from them. Who reads what is worked out once, and only where it is asked. */
-function feltIn({ groups, servers }: KafkaSnapshot): Felt {
-  const isRead = servers
-    .filter(({ site, standing }) => site.settings.isBroker && standing.kind !== "stopped")
-    .every(({ groupReadings }) => groupReadings.every(({ kind }) => kind === "value"));
+function feltIn(snapshot: KafkaSnapshot): Felt {
+  const { groups, servers } = snapshot;
+  const isRead =
+    unwatchedBrokers(snapshot).length === 0 &&
+    servers
+      .filter(({ site, standing }) => site.settings.isBroker && standing.kind !== "stopped")
+      .every(({ groupReadings }) => groupReadings.every(({ kind }) => kind === "value"));
   let readers: ReadonlyMap<string, readonly string[]> | undefined;
   return (partitions) => {
     readers ??= readersOf(groups);

@@ -37,10 +37,12 @@ export const holdsNothing: Held = {
 export function heldByEach(
   partitions: readonly JudgedPartition[],
   inService: ReadonlySet<number>,
+  gone: ReadonlySet<number>,
 ): ReadonlyMap<number, Held> {
   const counts = new Map<number, { -readonly [N in keyof Held]: number }>();
   for (const { leader, replicas, inSync, lacking, least } of partitions) {
     const isEverywhere = replicas.filter((id) => inService.has(id)).length === inService.size;
+    const living = gone.size === 0 ? inSync : inSync.filter((id) => !gone.has(id));
     for (const id of replicas) {
       const held = counts.get(id) ?? { ...holdsNothing };
       counts.set(id, held);
@@ -48,7 +50,7 @@ export function heldByEach(
       held.replicas += 1;
       held.leaders += Number(leader === id);
       held.lacking += Number(isLacking);
-      held.dependent += Number(inSync.length - Number(inSync.includes(id)) < (least ?? Infinity));
+      held.dependent += Number(living.length - Number(living.includes(id)) < (least ?? Infinity));
       held.everywhere += Number(isEverywhere);
       held.lackingAlone += Number(isLacking && lacking.length === 1);
       held.leaderless += Number(leader < 0);

@@ -54,6 +54,8 @@ export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly served: Probe<Served>;
   readonly layout: Probe<Layout>;
   readonly quorum: Probe<Quorum>;
+  /** The leading controller's own answer too, which a broker has fetched: for where this desktop cannot ask that controller. */
+  readonly quorumByBroker: Probe<Quorum>;
   readonly moving: Probe<Moving>;
   readonly configs: Probe<Configs>;
   readonly rates: Probe<readonly Throttle[]>;
@@ -116,6 +118,18 @@ const settingsOf = (nodeId: number, configurationKeys: readonly string[]) =>
     body: { resources: [{ resourceType: brokerResource, resourceName: String(nodeId), configurationKeys }] },
   }) as const;
 
+const ofQuorum = {
+  request: "DescribeQuorum",
+  body: { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] },
+} as const;
+
+const isAmongFirst = (count: number, { brokers }: Layout, nodeId: number): boolean =>
+  brokers.slice(0, count).some(({ id }) => id === nodeId);
+
+/** A recovery looks every second, for hours where partitions are moved: no process is started for that on a broker whose disks are well. */
+const hasFailedDirectory = ({ directories }: Readings<KafkaProbes>): boolean =>
+  directories.kind === "value" && directories.value.some(({ hasFailed }) => hasFailed);
+
 function ask<T>(call: KafkaCall, parse: (text: string) => T): Probe<T> {
   return { ask: call, parse, deadlineMs: answerMs, maxBytes: largeBytes };
 }
@@ -147,12 +161,18 @@ export function kafkaProbes(site: KafkaSite): KafkaProbes {
     ...clientProbes(site),
     ...offlineProbes(site),
     ...controllerProbes(site),
+    quorumByBroker: {
+      ...ofBroker(ofQuorum, parseQuorum),
+      // Only of one that a controller has just answered: any other would be waited for in vain. Two are enough.
+      isNeeded: ({ layout, moving }: Readings<KafkaProbes>) =>
+        !usesZooKeeper && moving.kind === "value" && layout.kind === "value" && isAmongFirst(2, layout.value, nodeId),
+    },
     versions: {
       ...ask(callOf(site, { request: "ApiVersions", body: client }), parseVersions),
       everyMs: settingsEveryMs,
       asked: "in-cycles",
     },
-    onDisk: isBroker ? onDiskProbe(site) : notAsked("kafka/no-broker"),
+    onDisk: isBroker ? { ...onDiskProbe(site), isNeeded: hasFailedDirectory } : notAsked("kafka/no-broker"),
     liveness: { ask: { kind: "read", script: livenessScript(process) }, parse: parseLiveness },
     usage: usageProbe(process),
     activity: activityProbe(process, port),
@@ -197,8 +217,7 @@ function offlineProbes(site: KafkaSite): Pick<KafkaProbes, "eligible" | "ownEnds
     eligible: ofOffline(
       "DescribeTopicPartitions",
       parseEligible,
-      ({ brokers, partitions }) =>
-        brokers.slice(0, 3).some(({ id }) => id === nodeId) && partitions.some(({ leader }) => leader < 0),
+      (told) => isAmongFirst(3, told, nodeId) && told.partitions.some(({ leader }) => leader < 0),
     ),
     ownEnds: ofOffline("ListOffsets", parseEnds, ({ partitions }) =>
       partitions.some(({ leader, replicas }) => leader < 0 && replicas.includes(nodeId)),
@@ -218,11 +237,10 @@ function controllerProbes(site: KafkaSite): Pick<KafkaProbes, "quorum" | "ownVie
   const { controllerPort, dataDirectory } = site.settings;
   if (controllerPort === 0)
     return { quorum: notAsked("kafka/no-controller"), ownView: notAsked("kafka/no-controller") };
-  const body = { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] };
   const state = quote([`${dataDirectory}/__cluster_metadata-0/quorum-state`]);
   const script = `line=; [ -r ${state} ] && read -r line <${state}; [ "$line" ] && echo "$line" || echo closed`;
   return {
-    quorum: ask(controllerCall(site, { request: "DescribeQuorum", body }), parseQuorum),
+    quorum: ask(controllerCall(site, ofQuorum), parseQuorum),
     ownView: { ask: { kind: "read", script }, parse: parseOwnView },
   };
 }

@@ -3,10 +3,9 @@ import type { Sentence } from "../../../contract/sentence";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import type { Keeper } from "../shared/keeper";
-import { notServing, unknownAmong, type NotServing } from "../shared/member-process";
+import { notServing, type NotServing } from "../shared/member-process";
 import { keepsRestarting, type Liveness } from "../shared/process-liveness";
 import { toldByMajority, toldByMost } from "../shared/told-by-most";
-import type { Voting } from "../shared/voting";
 import { written, type Offsets } from "./group-answers";
 import { groupsIn, type Group } from "./groups";
 import { isSamePartition, nameOfPartition } from "./answers";
@@ -35,6 +34,7 @@ export interface Server {
   readonly served: Reading<Served>;
   readonly layout: Reading<Layout>;
   readonly quorum: Reading<Quorum>;
+  readonly quorumByBroker: Reading<Quorum>;
   readonly moving: Reading<Moving>;
   readonly configs: Reading<Configs>;
   readonly rates: Reading<readonly Throttle[]>;
@@ -63,6 +63,8 @@ export interface KafkaSnapshot {
   readonly quorum: Quorum | null;
   /** As most brokers tell it that keep up with a leading controller; null where none of these tells: the others would tell of the past. */
   readonly layout: { readonly brokers: Layout["brokers"]; readonly from: Server } | null;
+  /** Servers proven to be stopped or hung. For some seconds Kafka goes on calling them in sync, and nothing may rest on that. */
+  readonly gone: ReadonlySet<number>;
   readonly partitions: readonly JudgedPartition[];
   readonly offline: readonly Offline[];
   readonly racks: Racks | null;
@@ -80,28 +82,37 @@ export function snapshotKafka(members: readonly Readings[]): KafkaSnapshot {
   const servers = members.map((one) => serverOf(one, inService));
   const from = servers.find(({ member }) => member === told?.member);
   const partitions = from === undefined || told === null ? [] : judged(told.layout, from);
+  const gone = new Set(
+    servers.filter(({ standing }) => ["stopped", "hung"].includes(standing.kind)).map(({ nodeId }) => nodeId),
+  );
+  // One that is out of service goes on telling of the groups and the ends of partitions that others have by now.
+  const serving = members.filter(({ site }) => inService?.has(site.settings.nodeId) ?? true);
   return {
     servers,
+    gone,
     quorum,
     layout: told === null || from === undefined ? null : { brokers: told.layout.brokers, from },
     partitions,
     offline: offlineIn(members, partitions, inService ?? new Set()),
     racks: told === null ? null : racksOf(told.layout.brokers, partitions),
-    held: heldByEach(partitions, inService ?? new Set()),
-    groups: groupsIn(members),
-    transactions: openTransactionsIn(members, inService, partitions),
+    held: heldByEach(partitions, inService ?? new Set(), gone),
+    groups: groupsIn(serving),
+    transactions: openTransactionsIn(serving, inService, partitions),
   };
 }
 
 function quorumIn(members: readonly Readings[]): Quorum | null {
-  const told = members.flatMap(({ readings: { quorum } }) => (quorum.kind === "value" ? [quorum.value] : []));
+  const told = [
+    ...members.map(({ readings }) => readings.quorum),
+    ...members.map(({ readings }) => readings.quorumByBroker),
+  ].flatMap((one) => (one.kind === "value" ? [one.value] : []));
   return told.sort((one, other) => other.epoch - one.epoch)[0] ?? null;
 }
 
 /** A broker that is cut off from the controllers goes on telling what it knew, with every replica in sync. */
 const mostBehindMs = 30_000;
 /** As far behind is every healthy one now and then. */
-const usuallyBehindMs = 2_000;
+export const usuallyBehindMs = 2_000;
 /** So many are held against each other: one alone may be odd, and all of a large cluster would be a long comparison in every look. */
 const comparedBrokers = 3;
 
@@ -226,52 +237,22 @@ export function nameOf({ servers }: KafkaSnapshot, id: number): string {
   return servers.find(({ nodeId }) => nodeId === id)?.member ?? String(id);
 }
 
+/** Brokers in service that are not in the inventory, so that nothing is read from them. */
+export function unwatchedBrokers({ layout, servers }: KafkaSnapshot): Layout["brokers"] {
+  return (layout?.brokers ?? []).filter(({ id }) => !servers.some(({ nodeId }) => nodeId === id));
+}
+
+/** Those and the controllers that are not in it, by name where the cluster tells one: `k4 (4)`, `104`. */
+export function unwatchedIn(snapshot: KafkaSnapshot): readonly string[] {
+  const brokers = unwatchedBrokers(snapshot);
+  const known = new Set([...snapshot.servers.map(({ nodeId }) => nodeId), ...brokers.map(({ id }) => id)]);
+  const voters = (snapshot.quorum?.voters ?? []).filter(({ id }) => !known.has(id));
+  return [...brokers.map(({ id, host }) => `${host} (${id})`), ...voters.map(({ id }) => String(id))];
+}
+
 export function controllersOf({ servers }: KafkaSnapshot): readonly Server[] {
   return servers.filter(({ site }) => site.settings.controllerPort !== 0);
 }
-
-/**
- * Controllers that may lead though none is seen to, by name: those that were not asked with success, and those that others follow and that are
- * not in the inventory.
- */
-export function mayLead(snapshot: KafkaSnapshot): readonly string[] {
-  const controllers = controllersOf(snapshot);
-  const answering = controllers.filter(
-    ({ standing }) => standing.kind === "controller" || standing.kind === "combined",
-  );
-  const unasked = answering.filter(
-    ({ quorum }) => quorum.kind === "value" || quorum.reason.code !== "kafka/not-leading",
-  );
-  const followed = answering.flatMap(({ served, ownView }) => [
-    ...(served.kind === "value" && served.value.leader !== null ? [served.value.leader] : []),
-    ...(ownView.kind === "value" ? [ownView.value.leader] : []),
-  ]);
-  const strangers = followed.filter((id) => id >= 0 && !snapshot.servers.some(({ nodeId }) => nodeId === id));
-  return [
-    ...new Set([...[...unknownAmong(controllers), ...unasked].map(({ member }) => member), ...strangers.map(String)]),
-  ];
-}
-
-/** A voter that lacks something for longer than this does not count. */
-const closeMs = 10_000;
-
-/** How the controllers decide, for the rules and conditions of any cluster that does so by a majority. */
-export const kafkaVoting: Voting<KafkaSnapshot> = {
-  voters: (now) => now.quorum?.voters.length ?? 0,
-  quorum: ({ quorum }) => (quorum === null ? null : Math.floor(quorum.voters.length / 2) + 1),
-  inSync: (now) =>
-    (now.quorum?.voters ?? [])
-      .filter(({ behindMs }) => behindMs !== null && behindMs <= closeMs)
-      .map(({ id }) => ({
-        member: nameOf(now, id),
-        node: now.servers.find(({ nodeId }) => nodeId === id)?.node ?? "",
-      })),
-  leaders: (now) =>
-    now.quorum === null
-      ? []
-      : now.servers.filter(({ nodeId }) => nodeId === now.quorum?.leader).map(({ member, node }) => ({ member, node })),
-  mayMiss: (now) => unknownAmong(controllersOf(now)).length > 0,
-};
 
 /** Partitions whose leader is not the first of their replicas though that one is in sync. */
 export function notPreferred({ partitions }: KafkaSnapshot): readonly JudgedPartition[] {

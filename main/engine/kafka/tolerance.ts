@@ -1,12 +1,12 @@
 import { sentence } from "../../../contract/sentence";
 import type { Tolerance } from "../../../contract/tolerance";
 import { votingTolerance } from "../shared/voting";
+import { kafkaVoting, quorumEvidence } from "./quorum";
 import type { Racks } from "./racks";
-import { controllersOf, kafkaVoting, usesZooKeeper, type KafkaSnapshot } from "./snapshot";
+import { usesZooKeeper, type KafkaSnapshot } from "./snapshot";
 
 /** What may still fail before the controllers have no majority, and before some partition takes no writes that wait for all replicas. */
 export function kafkaTolerance(snapshot: KafkaSnapshot): readonly Tolerance[] {
-  const ofControllers = controllersOf(snapshot).map(({ quorum }) => quorum.evidence.id);
   const { layout, partitions, racks } = snapshot;
   const isWhole = partitions.every(({ least }) => least !== null);
   const judged = partitions.map(({ inSync, least, leader }) => ({
@@ -16,7 +16,7 @@ export function kafkaTolerance(snapshot: KafkaSnapshot): readonly Tolerance[] {
   const [weakest] = isWhole ? judged.sort((one, other) => one.has - one.least - (other.has - other.least)) : [];
   const evidence = layout === null ? [] : [layout.from.layout.evidence.id, layout.from.configs.evidence.id];
   return [
-    ...(usesZooKeeper(snapshot) ? [] : votingTolerance("kafka", kafkaVoting, snapshot, ofControllers)),
+    ...(usesZooKeeper(snapshot) ? [] : votingTolerance("kafka", kafkaVoting, snapshot, quorumEvidence(snapshot))),
     {
       object: sentence("kafka/tolerance.writes"),
       needs: weakest?.least ?? 0,

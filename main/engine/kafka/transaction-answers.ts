@@ -1,4 +1,4 @@
-import { answered, refuse, nameOfPartition } from "./answers";
+import { answered, deleted, nameOfPartition, notLeader, refuse } from "./answers";
 
 /** A transaction as the leader of one partition knows it, which is not told how it ends until somebody writes that there. */
 export interface OpenWrite {
@@ -13,16 +13,14 @@ export interface OpenWrite {
   readonly lastWrittenAt: number;
 }
 
-/** The partition has another leader by now, who tells of it. */
-const notLeader = 6;
-
 /** `DescribeProducers`: `{"topics":[{"name":"payments","partitions":[{"errorCode":0,"activeProducers":[{"producerId":7,"currentTxnStartOffset":42,…}]}]}]}` */
 export function parseOpenWrites(text: string): readonly OpenWrite[] {
   return answered("the open transactions of the partitions", text)
     .objects("topics")
     .flatMap((topic) =>
       topic.objects("partitions").flatMap((partition) => {
-        if (partition.number("errorCode") === notLeader) return [];
+        // Where it has another leader by now, that one tells of it.
+        if ([notLeader, deleted].includes(partition.number("errorCode"))) return [];
         refuse(partition);
         return partition
           .objects("activeProducers")

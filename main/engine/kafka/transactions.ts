@@ -36,7 +36,7 @@ type Look = readonly Pick<Readings, "site" | "readings">[];
 
 const coordinators = "__transaction_state";
 
-/** Pure. `inService`: the brokers that may coordinate; null where that is not known. */
+/** Pure. `inService`: the brokers that may coordinate, and `members` those of them that are in the inventory; null and all where that is not known. */
 export function openTransactionsIn(
   members: readonly Readings[],
   inService: ReadonlySet<number> | null,
@@ -48,7 +48,6 @@ export function openTransactionsIn(
     previous === undefined ? [] : [{ site, readings: previous }],
   );
   const unsettled = whyUnsettled(members, inService, partitions);
-  const serving = members.filter(({ site }) => inService?.has(site.settings.nodeId));
   return members
     .flatMap(({ site, readings }) =>
       readings.openWrites.kind !== "value"
@@ -72,7 +71,7 @@ export function openTransactionsIn(
                   ? { kind: "open", name: known }
                   : unsettled !== null
                     ? { kind: "unsettled", reason: unsettled }
-                    : whereNotOpen(serving, isLasting ? before : [], write),
+                    : whereNotOpen(members, isLasting ? before : [], write),
               evidence: id,
             };
           }),
@@ -179,4 +178,16 @@ export function hangingByPartition(
     else known.push(named);
   }
   return hanging;
+}
+
+/** Of each partition where none is known to hang, one that stays open and that no coordinator owns to; with why that is all that can be told. */
+export function mayHang(transactions: readonly OpenTransaction[]): readonly (readonly [OpenTransaction, Sentence])[] {
+  const hanging = hangingByPartition(transactions);
+  const doubts = new Map<string, readonly [OpenTransaction, Sentence]>();
+  for (const one of transactions) {
+    const { partition, standing, isLasting } = one;
+    if (isLasting && standing.kind === "unsettled" && !hanging.has(partition) && !doubts.has(partition))
+      doubts.set(partition, [one, standing.reason]);
+  }
+  return [...doubts.values()];
 }

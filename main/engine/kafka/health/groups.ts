@@ -1,10 +1,10 @@
 import type { FindingCode, Subject } from "../../../../contract/health";
 import type { Fact } from "../../../../contract/sentence";
-import type { HealthRule } from "../../engine";
+import type { Detection, HealthRule } from "../../engine";
 import { behindMs, isLeftAlone, progressOf, standingStill, type Group, type Read } from "../groups";
 import type { KafkaSnapshot } from "../snapshot";
 import { firstOf } from "../told";
-import { hangingByPartition } from "../transactions";
+import { hangingByPartition, mayHang, type OpenTransaction } from "../transactions";
 
 type Rule = HealthRule<KafkaSnapshot>;
 type Facts = Readonly<Record<string, Fact>>;
@@ -19,12 +19,10 @@ export const groupRules: readonly Rule[] = [
     code: "kafka/TransactionHangs",
     level: "degraded",
     explains: ["kafka/GroupHeldBack"],
-    find: ({ transactions }) =>
-      [...hangingByPartition(transactions)].map(([partition, [{ leader, name, startOffset, evidence }]]) => ({
-        subject: { kind: "object", object: partition, member: leader },
-        facts: { partition, name, startOffset },
-        evidence: [evidence],
-      })),
+    find: ({ transactions }) => [
+      ...[...hangingByPartition(transactions).values()].map(([first]) => seenOf(first, first.name)),
+      ...mayHang(transactions).map(([one, cannotTell]) => ({ ...seenOf(one, String(one.producerId)), cannotTell })),
+    ],
   },
   ofGroups("kafka/GroupHeldBack", (group, snapshot) =>
     stillFacts(
@@ -50,6 +48,14 @@ export const groupRules: readonly Rule[] = [
     return read > 0 && waiting > waitingBefore ? { waiting, behindMs: Math.round(behind) } : null;
   }),
 ];
+
+function seenOf({ partition, leader, startOffset, evidence }: OpenTransaction, name: string): Detection {
+  return {
+    subject: { kind: "object", object: partition, member: leader },
+    facts: { partition, name, startOffset },
+    evidence: [evidence],
+  };
+}
 
 function ofGroups(code: FindingCode, judge: (group: Group, snapshot: KafkaSnapshot) => Facts | null): Rule {
   return {

@@ -1,13 +1,20 @@
 import type { FindingCode } from "../../../../contract/health";
 import type { Detection, HealthRule } from "../../engine";
 import { whereAnswersDiffer } from "../../shared/member-rule";
-import { nameOf, usesZooKeeper, type KafkaSnapshot } from "../snapshot";
+import { quorumEvidence } from "../quorum";
+import { nameOf, unwatchedIn, usesZooKeeper, type KafkaSnapshot } from "../snapshot";
 import { firstOf } from "../told";
 
 type Rule = HealthRule<KafkaSnapshot>;
 
 /** How the cluster is set up, where that will matter one day. */
 export const setupRules: readonly Rule[] = [
+  ofCluster("kafka/ServersUnwatched", (snapshot) => {
+    const unwatched = unwatchedIn(snapshot);
+    if (unwatched.length === 0) return null;
+    const told = snapshot.layout === null ? [] : [snapshot.layout.from.layout.evidence.id];
+    return { facts: { members: firstOf(unwatched) }, evidence: [...told, ...quorumEvidence(snapshot)] };
+  }),
   ofCluster("kafka/UncleanElectionAllowed", ({ layout }) => {
     const configs = layout?.from.configs;
     if (configs?.kind !== "value" || configs.value.unclean.length === 0) return null;

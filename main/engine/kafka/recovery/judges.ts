@@ -8,7 +8,8 @@ import type { DirectoryOnDisk } from "../on-disk";
 import { copiedOf, misplaced, whyNoRoom } from "../placement";
 import { whyNotGone, whyNotSet } from "../throttle";
 import type { OpenTransaction } from "../transactions";
-import { controllersOf, heldBy, kafkaVoting, notPreferred, serverIn, type KafkaSnapshot } from "../snapshot";
+import { kafkaVoting, keepsUp } from "../quorum";
+import { controllersOf, heldBy, notPreferred, serverIn, type KafkaSnapshot } from "../snapshot";
 
 /** Partitions that get other replicas, as `placementText` writes them. */
 interface OfPlacement {
@@ -47,11 +48,12 @@ export const {
     [...serving, "fenced"].includes(serverIn(now, member)?.standing.kind ?? "")
       ? null
       : sentence("kafka/does-not-run", { member }),
-  /** The controllers have taken it into service, which only a look at the partitions tells of a broker. */
+  /** The controllers have taken it into service, which only a look at the partitions tells of a broker. A controller answers long before it has joined. */
   serves: (now, { member }: OfMember) => {
     const server = serverIn(now, member);
     if (server === null || !serving.includes(server.standing.kind)) return sentence("kafka/does-not-serve", { member });
-    return server.site.settings.isBroker && now.layout === null ? sentence("kafka/partitions-untold") : null;
+    if (server.site.settings.isBroker) return now.layout === null ? sentence("kafka/partitions-untold") : null;
+    return keepsUp(now, server.nodeId) ? null : sentence("kafka/does-not-serve", { member });
   },
   /** No partition stops taking writes, or serving at all, while this one is away. */
   writesWithout: (now, { member }: OfMember) => {
@@ -66,10 +68,11 @@ export const {
     if (now.layout === null) return sentence("kafka/partitions-untold");
     const own = new Set(members.split(", ").map((member) => serverIn(now, member)?.nodeId));
     const isOutside = (id: number): boolean => !own.has(id);
+    const stays = (id: number): boolean => isOutside(id) && !now.gone.has(id);
     let [short, count] = [0, 0];
     for (const { replicas, inSync, lacking, least } of now.partitions) {
       short += Number(lacking.some(isOutside));
-      count += Number(!replicas.every(isOutside) && inSync.filter(isOutside).length < (least ?? Infinity));
+      count += Number(!replicas.every(isOutside) && inSync.filter(stays).length < (least ?? Infinity));
     }
     if (short > 0) return sentence("kafka/some-lacking", { count: short });
     return count === 0 ? null : sentence("kafka/partitions-depend", { member: members, count });

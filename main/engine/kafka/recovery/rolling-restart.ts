@@ -1,8 +1,9 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
-import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
+import { controlObjections, isUnknown, layout, nothingToDo } from "../../shared/member-process";
 import { byRack, namesIn, turnOf } from "../../shared/one-after-the-other";
-import { controllersOf, speakerIn, type KafkaSnapshot, type Server } from "../snapshot";
+import { controllersOf, speakerIn, unwatchedIn, type KafkaSnapshot, type Server } from "../snapshot";
+import { firstOf } from "../told";
 import { checks, holds } from "./judges";
 import { electStep, patientSteps } from "./steps";
 
@@ -23,6 +24,7 @@ export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
       ...(lacking === null ? [] : [lacking]),
       ...snapshot.servers.flatMap((server) => [
         ...controlObjections("kafka", server),
+        ...(isUnknown(server.standing) ? [sentence("kafka/not-read", { member: server.member })] : []),
         ...risksWithout(snapshot, server.member),
       ]),
     ];
@@ -58,9 +60,11 @@ export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
 function planOf(snapshot: KafkaSnapshot, batches: readonly (readonly Server[])[]): PlannedSteps {
   const speaker = speakerIn(snapshot);
   if (speaker === null) return nothingToDo;
+  const unwatched = unwatchedIn(snapshot);
+  const leftOut = unwatched.length === 0 ? [] : [sentence("kafka/warning.unwatched", { members: firstOf(unwatched) })];
   return {
     steps: [...batches.flatMap(stepsOf), electStep(speaker, null)],
-    warnings: [sentence("kafka/warning.each-moves")],
+    warnings: [...leftOut, sentence("kafka/warning.each-moves")],
     assumptions: layout("kafka", snapshot.servers),
     goal: [holds.noneLacking(), ...snapshot.servers.map(({ member }) => holds.serves(member)), holds.preferredLead()],
   };

@@ -44,7 +44,7 @@ export async function askOfEvery(
   const [ends, readable] = await Promise.all(
     [uncommitted, committed].map((level) => ask("ListOffsets", endsOf(topics, ofEvery.partitionHeldBackOn, level))),
   );
-  const heldBack = differing(ends ?? {}, readable ?? {});
+  const heldBack = heldBackIn(ends ?? {}, readable ?? {});
   return heldBack.length === 0 ? { topics: [] } : ask(request, { topics: heldBack });
 }
 
@@ -101,19 +101,25 @@ function endsOf(topics: readonly Fields[], leader: number, isolationLevel: numbe
   return { replicaId: -1, isolationLevel, topics: led.filter(({ partitions }) => partitions.length > 0) };
 }
 
-/** As `DescribeProducers` wants them named, the partitions that two answers of `ListOffsets` tell different ends of. */
-function differing(one: Fields, other: Fields): readonly Fields[] {
+/**
+ * As `DescribeProducers` wants them named, the partitions that may not be read to their end. The end was asked first, so one that is merely written
+ * to is not among them; nor is one with an error, whose offset is -1.
+ */
+function heldBackIn(ends: Fields, readable: Fields): readonly Fields[] {
   const offsets = new Map(
-    listOf(other, "topics").flatMap((topic) =>
+    listOf(readable, "topics").flatMap((topic) =>
       listOf(topic, "partitions").map((own) => [
         `${String(topic["name"])} ${String(own["partitionIndex"])}`,
-        own["offset"],
+        Number(own["offset"]),
       ]),
     ),
   );
-  return listOf(one, "topics").flatMap(({ name, ...topic }) => {
+  return listOf(ends, "topics").flatMap(({ name, ...topic }) => {
     const partitionIndexes = listOf(topic, "partitions")
-      .filter(({ partitionIndex, offset }) => offsets.get(`${String(name)} ${String(partitionIndex)}`) !== offset)
+      .filter(({ partitionIndex, offset }) => {
+        const upTo = offsets.get(`${String(name)} ${String(partitionIndex)}`) ?? -1;
+        return upTo >= 0 && upTo < Number(offset);
+      })
       .map(({ partitionIndex }) => partitionIndex);
     return partitionIndexes.length === 0 ? [] : [{ name, partitionIndexes }];
   });
