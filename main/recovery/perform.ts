@@ -154,12 +154,18 @@ function problemIn(effect: SentCall, node: string, output: string): Sentence | n
   }
 }
 
+/**
+ * Of one partition among many, where nothing is to be done for it: its preferred leader is not in sync (80) or leads already (84), or it has no
+ * move to cancel (85).
+ */
+const kafkaNoErrors: readonly unknown[] = [0, 80, 84, 85];
+
 /** The first error in a response: its codes lie at several depths, each beside its words. */
 function kafkaProblemIn(output: string): string | null {
   let problem: string | null = null;
   JSON.parse(output, function (this: Readonly<Record<string, unknown>>, name, value: unknown) {
     const words = this["errorMessage"];
-    if (name === "errorCode" && value !== 0)
+    if (name === "errorCode" && !kafkaNoErrors.includes(value))
       problem ??= `${typeof words === "string" ? words : "error"} (${String(value)})`;
     return value;
   });

@@ -21,7 +21,7 @@ const told = <T>({ evidence }: Reading<T>, value: T): Reading<T> => ({ kind: "va
 
 type Reassigned = readonly {
   readonly name: string;
-  readonly partitions: readonly { readonly partitionIndex: number; readonly replicas: readonly number[] }[];
+  readonly partitions: readonly { readonly partitionIndex: number; readonly replicas: readonly number[] | null }[];
 }[];
 type Altered = readonly (Pick<Throttle, "resourceType" | "resourceName"> & {
   readonly configs: readonly { readonly name: string; readonly value: string | null }[];
@@ -85,7 +85,7 @@ class Cluster {
     for (const { name, partitions } of topics)
       for (const { partitionIndex, replicas } of partitions)
         this.partitions = this.partitions.map((one) =>
-          one.topic !== name || one.index !== partitionIndex
+          one.topic !== name || one.index !== partitionIndex || replicas === null
             ? one
             : {
                 ...one,
@@ -177,6 +177,17 @@ describe("moving partitions", () => {
     ];
     expect(reasons(throttled)).toEqual(["kafka/throttled-on"]);
   });
+});
+
+it("nothing is copied back to a broker that is out of service by now", () => {
+  const cluster = clusterOn();
+  const { steps } = emptyBroker.plan(cluster.seen(), "k1");
+  for (const { effect } of steps) cluster.send(effect);
+  const now = cluster.seen();
+  const layout = now.layout === null ? null : { ...now.layout, brokers: now.layout.brokers.slice(1) };
+  const undo = steps.find(({ title }) => title.code === "kafka/step.move")?.undo;
+  const needed = undo?.kind === "by" ? undo.preconditions : [];
+  expect(needed.map((claim) => judge({ ...now, layout }, claim)?.code)).toEqual(["kafka/does-not-serve"]);
 });
 
 describe("emptying a dead broker", () => {

@@ -443,6 +443,19 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("refused", "The port of one broker is wrong.");
   });
 
+  it("live: kafka / leader-unread: where the leading controller cannot be asked, brokers fetch its answer, and partitions are judged", async () => {
+    const one = leader(await console.until(isServed));
+    mend.push(() => console.change(one, { port: 9093, controllerPort: 9093 }));
+    await console.change(one, { port: 2999, controllerPort: 2999 });
+    await console.until((now) =>
+      isDeepStrictEqual(
+        verdict(now).filter((said) => !said.startsWith("watch ")),
+        ["unknown kafka/ServerNotRead"],
+      ),
+    );
+    await recordCase("leader-unread", "The port of the leading controller is wrong.");
+  });
+
   it("live: kafka / garbled: another service on the port is not taken for Kafka", async () => {
     await console.change("k3", { port: 22 });
     mend.push(() => console.change("k3", { port: 9092 }));
@@ -498,7 +511,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
 
   it("live: kafka / remove-throttle: a throttle that Kafka's own tool left behind is named, and removed", async () => {
     await reassign(await withTwoCopies([1, 2, 3]), "--execute --throttle 5000000");
-    mend.push(() => Promise.all([1, 2, 3].map(unthrottle)));
+    mend.push(() => Promise.all(["1", "2", "3"].map((id) => unthrottle(`k${id}`, id))));
     const seen = await console.until(has("watch kafka/ThrottleLeft"));
     const left = seen.findings.find(({ code }) => code === "kafka/ThrottleLeft");
     expect(left?.facts).toMatchObject({ bytesPerSecond: 5_000_000 });
@@ -508,45 +521,60 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("kafka/remove-throttle", "all"))).toBe("done");
   });
 
-  async function unthrottle(id: number): Promise<void> {
+  /** `resourceName`: the broker's number, or nothing for what is set for all. */
+  async function unthrottle(broker: string, resourceName: string): Promise<void> {
     const gone = (names: readonly string[]) => names.map((name) => ({ name, configOperation: 1, value: null }));
     const topics = new Set((await assignments()).map(({ topic }) => topic));
     const resources = [
-      { resourceType: 4, resourceName: String(id), configs: gone(throttleRates) },
-      ...[...topics].map((resourceName) => ({ resourceType: 2, resourceName, configs: gone(throttleLists) })),
+      { resourceType: 4, resourceName, configs: gone(throttleRates) },
+      ...[...topics].map((topic) => ({ resourceType: 2, resourceName: topic, configs: gone(throttleLists) })),
     ];
-    await askOf(`k${id}`, "IncrementalAlterConfigs", { resources });
+    await askOf(broker, "IncrementalAlterConfigs", { resources });
   }
 
-  it("live: kafka / empty-broker: taken back midway all is as before, leaders too; then nothing is left on the broker", async () => {
-    const before = await layOn([1, 2, 3]);
+  it("live: kafka / empty-broker: taken back while copies are under way all is as before, leaders too; then nothing is left on the broker", async () => {
+    const before = await layOn([1, 2]);
+    mend.push(() => unthrottle("k2", ""));
+    // It holds nothing yet, so nothing is lacking, and none of its copies can finish.
+    await lab.faults.partition(["k3"], ["k1", "k2"]);
+    mend.push(() => lab.faults.healPartitions());
     const runId = await console.begin("kafka/empty-broker", "k1");
-    while (!(await console.run(runId)).steps.some(({ state }) => state === "kept")) await pause(100);
+    const awaited = async () =>
+      (await console.run(runId)).steps.find(({ step }) => step.title.code === "kafka/step.await-copies")?.state;
+    await expect.poll(awaited, { timeout: 90_000 }).toBe("sent");
     await console.ask("recovery:stop", { runId });
     expect((await console.ended(runId)).state).toBe("stopped");
+    const moving = () => askOf("k2", "ListPartitionReassignments", { topics: null });
+    expect(await moving()).not.toMatchObject({ topics: [] });
     await console.approve(await console.ask("recovery:plan-undo", { runId }));
+    await expect.poll(moving, { timeout: 60_000 }).toMatchObject({ topics: [] });
     expect((await console.ended(runId)).state).toBe("undone");
     expect(await assignments()).toEqual(before);
+    await mendAll(mend);
     expect(outcome(await console.recover("kafka/empty-broker", "k1"))).toBe("done");
     expect(heldBy(await assignments())).toEqual([0, before.length, before.length]);
     await console.until(has("watch kafka/BrokerEmpty"));
     await recordCase("broker-emptied", "All partitions were moved off one broker.", () => pause(1_000));
   });
 
-  it("live: kafka / relieve-broker: a broker that holds more data than the others gives a large partition away", async () => {
+  it("live: kafka / relieve-broker: a broker that holds more data than the others gives a large partition away, and gets it back by the undo", async () => {
     const before = await layOn([1, 2, 3]);
     const heavy = before.filter(({ topic, replicas }) => topic === "orders" && isDeepStrictEqual(replicas, [1, 2]));
     expect(heavy.length).toBeGreaterThan(1);
     const producer = kafkaProducer("k1", (host) => lab.host(host).address);
     for (const { topic, partition } of heavy)
       for (let time = 0; time < 12; time += 1) await producer.write(topic, partition, 1, "x".repeat(900_000));
-    expect(outcome(await console.recover("kafka/relieve-broker", "k1"))).toBe("done");
+    const run = await console.recover("kafka/relieve-broker", "k1");
+    expect(outcome(run)).toBe("done");
     const after = await assignments();
     const stays = heavy.filter(({ topic, partition }) =>
       after.some((one) => one.topic === topic && one.partition === partition && one.replicas.includes(1)),
     );
     expect(stays.length).toBeLessThan(heavy.length);
     expect(verdict(await console.read()).filter((one) => /Throttle/.test(one))).toEqual([]);
+    await console.approve(await console.ask("recovery:plan-undo", { runId: run.runId }));
+    expect((await console.ended(run.runId)).state).toBe("undone");
+    expect(await assignments()).toEqual(before);
   });
 
   it("live: kafka / spread-partitions: the empty broker gets its share as evenly as Kafka's own tool proposes or better, which then finds nothing left to do", async () => {

@@ -8,16 +8,20 @@ export const fullShare = 0.85;
 
 /** The brokers in service with the room they have, or why that is not known of all of them: a disk that fills up takes its replicas with it. */
 export function placesIn(snapshot: KafkaSnapshot): readonly Place[] | Sentence {
-  const { layout, servers } = snapshot;
+  const { layout } = snapshot;
   if (layout === null) return sentence("kafka/partitions-untold");
   const places: Place[] = [];
   for (const { id, rack } of layout.brokers) {
-    const directories = servers.find(({ nodeId }) => nodeId === id)?.directories;
-    const roomBytes = directories?.kind === "value" ? roomOf(directories.value) : null;
+    const roomBytes = roomOn(snapshot, id);
     if (roomBytes === null) return sentence("kafka/room-untold", { member: nameOf(snapshot, id) });
     places.push({ id, rack, roomBytes });
   }
   return places;
+}
+
+function roomOn({ servers }: KafkaSnapshot, id: number): number | null {
+  const directories = servers.find(({ nodeId }) => nodeId === id)?.directories;
+  return directories?.kind === "value" ? roomOf(directories.value) : null;
 }
 
 /**
@@ -119,15 +123,15 @@ function laidOnEach(snapshot: KafkaSnapshot, placement: string): ReadonlyMap<num
   return laid;
 }
 
-/** Why a placement may not be copied now: a broker that is to get copies is out of service, or its disks have filled up. */
+/** Why a placement may not be copied now: a broker that is to get copies is out of service, or its disks have filled up. The others do not matter. */
 export function whyNoRoom(snapshot: KafkaSnapshot, placement: string): Sentence | null {
-  const places = placesIn(snapshot);
-  if ("code" in places) return places;
+  const { layout } = snapshot;
+  if (layout === null) return sentence("kafka/partitions-untold");
   for (const [id, bytes] of laidOnEach(snapshot, placement)) {
     const member = nameOf(snapshot, id);
-    const place = places.find((one) => one.id === id);
-    if (place === undefined) return sentence("kafka/does-not-serve", { member });
-    const { roomBytes } = place;
+    if (!layout.brokers.some((one) => one.id === id)) return sentence("kafka/does-not-serve", { member });
+    const roomBytes = roomOn(snapshot, id);
+    if (roomBytes === null) return sentence("kafka/room-untold", { member });
     if (roomBytes < bytes) return sentence("kafka/no-room", { member, bytes, roomBytes });
   }
   return null;

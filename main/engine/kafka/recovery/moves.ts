@@ -56,8 +56,11 @@ export function movePlan(
   };
 }
 
-function assign(by: Server, partitions: readonly Placement[]): KafkaCall {
-  const topics = new Map<string, { partitionIndex: number; replicas: readonly number[] }[]>();
+/** No replicas: its move is cancelled. */
+type Assignment = Omit<Placement, "replicas"> & { readonly replicas: readonly number[] | null };
+
+function assign(by: Server, partitions: readonly Assignment[]): KafkaCall {
+  const topics = new Map<string, { partitionIndex: number; replicas: Assignment["replicas"] }[]>();
   for (const { topic, index, replicas } of partitions)
     topics.set(topic, [...(topics.get(topic) ?? []), { partitionIndex: index, replicas }]);
   return callOf(by.site, {
@@ -70,9 +73,13 @@ function assign(by: Server, partitions: readonly Placement[]): KafkaCall {
   });
 }
 
-/** By name and in their order: a reassignment that is merely cancelled may leave another replica as the preferred leader. */
+/**
+ * Taken back in two requests. A move that is merely cancelled may leave another replica as the preferred leader. One that is merely given its former
+ * replicas never ends (4.4): the new replica is then both to be added and to be removed.
+ */
 function moveStep(by: Server, part: readonly Move[]): Step & { readonly undo: { readonly kind: "by" } } {
   const count = part.length;
+  const cancelled = part.map(({ topic, index }) => ({ topic, index, replicas: null }));
   return {
     title: sentence("kafka/step.move", { count, bytes: copiedBytes(part) }),
     node: by.node,
@@ -85,9 +92,10 @@ function moveStep(by: Server, part: readonly Move[]): Step & { readonly undo: { 
       kind: "by",
       title: sentence("kafka/step.move-back", { count }),
       node: by.node,
-      effect: assign(by, part),
+      effect: { kind: "calls", calls: [assign(by, cancelled), assign(by, part)] },
       deadlineMs: copyMs,
-      preconditions: [],
+      // What is copied back to a broker that is gone would be waited for all day.
+      preconditions: [holds.room(factsOf(part))],
       postconditions: [holds.placed(factsOf(part))],
     },
   };
