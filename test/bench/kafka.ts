@@ -1,3 +1,4 @@
+import type { Assessment } from "../../contract/assessment";
 import { sentence } from "../../contract/sentence";
 import { assess } from "../../main/assess/assess";
 import type { Engine, MemberReadings, RecoveryAction } from "../../main/engine/engine";
@@ -12,37 +13,39 @@ import { siteOf } from "../../main/monitor/gather";
 import { readingOf } from "../../main/probe/run-probes";
 import { tellResponse } from "../../main/probe/wire/kafka/codec";
 import { metadataFrame, metadataVersion } from "./kafka-frames";
+import { benchKafkaView, shownAs } from "./kafka-view";
 import { heapMiB, measure, median } from "./measure";
 
 const brokerCount = 60;
 const topicCount = 800;
 const partitionsPerTopic = 50;
+const groupCount = 400;
 const copies = 3;
 const partitionBytes = 2 ** 30;
 
 type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 
-/** What a cluster of 40,000 partitions costs: to read its answers, to judge them, and to plan moves. Its last broker has just come and is empty. */
+type Kafka = Engine<typeof kafkaSettings, KafkaProbes, KafkaSnapshot>;
+
+/**
+ * What a cluster of 40,000 partitions costs: to read its answers, to judge them, to plan moves, and to show it. Consumer groups read half of its
+ * topics. Moves are planned where its last broker has just come and is empty.
+ */
 export async function benchKafka(times: number): Promise<void> {
   await kafka.open(async (opened) => {
-    const engine = opened as unknown as Engine<typeof kafkaSettings, KafkaProbes, KafkaSnapshot>;
-    const cluster = { clusterId: "bench", name: "bench", engine: "kafka", nodes: [], members: [], addedAt: 0 };
-    const answers = answersOf();
-    const beforeMiB = await heapMiB();
+    const engine = opened as unknown as Kafka;
     const timed = (name: string, work: () => unknown) => measure(name, times, () => Promise.resolve(work()));
-    let members: Members = [];
-    const read = await timed(
-      "to read what all of them answer, from the bytes of the partitions on",
-      () => (members = membersOf(engine, answers)),
+    const answers = answersOf(brokerCount);
+    const beforeMiB = await heapMiB();
+    const read = await timed("to read what all of them answer, from the bytes of the partitions on", () =>
+      membersOf(engine, answers),
     );
+    let members = twoLooks(engine, answers);
     const heldMiB = (await heapMiB()) - beforeMiB;
-    const judged = await timed("to judge it", () =>
-      hostEngine.open((host) =>
-        assess({
-          ...{ cluster, engine, members, host, hosts: [], transports: new Map(), evidence: [], previous: null },
-          ...{ cycle: 1, takenAt: 0, tookMs: 0, staleAfter: () => 0 },
-        }),
-      ),
+    const judged = await timed("to judge it", () => assessed(engine, members));
+    members = twoLooks(engine, answersOf(brokerCount - 1));
+    const uneven = await timed("to judge it with the plan that brings an empty broker in", () =>
+      assessed(engine, members),
     );
     const snapshot = engine.snapshot(members);
     const planned = (name: string, { plan }: RecoveryAction<KafkaSnapshot>, target: string) =>
@@ -56,10 +59,26 @@ export async function benchKafka(times: number): Promise<void> {
     console.log(
       `\nKafka, ${topicCount * partitionsPerTopic} partitions on ${brokerCount} brokers, medians of ${times}:`,
     );
-    for (const { name, wallMs, cpuMs } of [read, judged, ...plans])
+    for (const { name, wallMs, cpuMs } of [read, judged, uneven, ...plans])
       console.log(`  ${median(wallMs).toFixed(0)} ms, client CPU ${median(cpuMs ?? []).toFixed(0)} ms, ${name}`);
-    console.log(`  ${heldMiB.toFixed(0)} MiB are held of what was read`);
+    console.log(`  ${heldMiB.toFixed(0)} MiB are held of what was read, now and at the look before`);
+    await benchKafkaView(assessed(engine, members));
   });
+}
+
+function twoLooks(engine: Kafka, answers: Answers): Members {
+  const before = membersOf(engine, answers, -60_000);
+  return membersOf(engine, answers).map((one, at) => ({ ...one, previous: before[at]?.readings ?? one.readings }));
+}
+
+function assessed(engine: Kafka, members: Members): Assessment {
+  const cluster = { clusterId: shownAs, name: "bench", engine: "kafka", nodes: [], members: [], addedAt: 0 };
+  return hostEngine.open((host) =>
+    assess({
+      ...{ cluster, engine, members, host, hosts: [], transports: new Map(), evidence: [], previous: null },
+      ...{ cycle: 1, takenAt: Date.now(), tookMs: 0, staleAfter: () => Date.now() + 600_000 },
+    }),
+  );
 }
 
 interface Answers {
@@ -70,10 +89,7 @@ interface Answers {
 const controllers = [101, 102, 103];
 const brokers = Array.from({ length: brokerCount }, (_, at) => at + 1);
 
-function membersOf(
-  { settings, probes }: Engine<typeof kafkaSettings, KafkaProbes, KafkaSnapshot>,
-  answers: Answers,
-): Members {
+function membersOf({ settings, probes }: Kafka, answers: Answers, takenAt = 0): Members {
   return [...brokers, ...controllers].map((nodeId) => {
     const isBroker = nodeId <= brokerCount;
     const member = `${isBroker ? "k" : "q"}${nodeId}`;
@@ -94,7 +110,7 @@ function membersOf(
     const readings = Object.entries(probes(site)).map(([name, probe]) => {
       const raw = answers.of(nodeId, name);
       const evidence = (outcome: "value" | "not-there" | "failed") => ({
-        ...{ id: `${member}/${name}`, node: member, ask: name, outcome, takenAt: 0, tookMs: 0 },
+        ...{ id: `${member}/${name}`, node: member, ask: name, outcome, takenAt, tookMs: 0 },
         rawBytes: raw?.length ?? 0,
       });
       const untold = {
@@ -109,13 +125,13 @@ function membersOf(
   });
 }
 
-/** Topics whose partitions lie on all brokers but the last, in three racks, each with its leader leading. */
-function answersOf(): Answers {
+/** Topics whose partitions lie on so many of the brokers, in three racks, each with its leader leading. */
+function answersOf(holding: number): Answers {
   const topics = Array.from({ length: topicCount }, (_, topic) => ({
     name: `topic-${topic}`,
     partitions: Array.from({ length: partitionsPerTopic }, (_one, partitionIndex) => {
       const first = topic * 7 + partitionIndex;
-      const replicas = Array.from({ length: copies }, (_copy, at) => ((first + at) % (brokerCount - 1)) + 1);
+      const replicas = Array.from({ length: copies }, (_copy, at) => ((first + at) % holding) + 1);
       return { partitionIndex, leaderId: replicas[0] ?? 0, replicaNodes: replicas, isrNodes: replicas };
     }),
   }));
@@ -147,23 +163,18 @@ function answersOf(): Answers {
       results: topics.map(({ name }) => ({ ...told, resourceType: 2, resourceName: name, configs: settings })),
     },
     rates: { results: [{ ...told, resourceType: 4, resourceName: "1", configs: [] }] },
-    groups: { ...told, groups: [] },
-    committed: { groups: [] },
-    ends: { topics: [] },
     assigned: { groups: [] },
-    assignedByBroker: { groups: [] },
   };
   const texts = new Map(Object.entries(shared).map(([name, answer]) => [name, JSON.stringify(answer)]));
-  const directories = new Map(
-    brokers.map((id) => [id, JSON.stringify({ ...told, results: [directoryOf(topics, id)] })]),
-  );
+  const own = new Map(brokers.map((id) => [id, ownAnswersOf(topics, id)]));
   const leads = JSON.stringify({ ...told, nodes: [], topics: [{ partitions: [quorum] }] });
   return {
     of: (server, probe) => {
       if (probe === "layout") return server <= brokerCount ? layoutOf(server) : null;
-      if (probe === "directories") return directories.get(server) ?? null;
       if (probe === "quorum") return server === 101 ? leads : null;
-      return probe === "served" || server <= brokerCount ? (texts.get(probe) ?? null) : null;
+      return probe === "served" || server <= brokerCount
+        ? (texts.get(probe) ?? own.get(server)?.get(probe) ?? null)
+        : null;
     },
   };
 }
@@ -172,6 +183,35 @@ type Topics = readonly {
   readonly name: string;
   readonly partitions: readonly { readonly partitionIndex: number; readonly replicaNodes: readonly number[] }[];
 }[];
+
+/** What only this broker tells, by probe: its disk, the ends of what it leads, and the groups that it keeps, each of which reads one topic. */
+function ownAnswersOf(topics: Topics, broker: number): ReadonlyMap<string, string> {
+  const errorCode = 0;
+  const kept = topics.filter((_topic, at) => at < groupCount && (at % brokerCount) + 1 === broker);
+  const groups = (tell: (topic: Topics[number]) => object) => ({
+    errorCode,
+    groups: kept.map((topic) => ({ errorCode, groupId: `readers-of-${topic.name}`, ...tell(topic) })),
+  });
+  const offsets = ({ name, partitions }: Topics[number], offset: object) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({ errorCode, partitionIndex, ...offset })),
+  });
+  const led = topics
+    .map(({ name, partitions }) => ({ name, partitions: partitions.filter((one) => one.replicaNodes[0] === broker) }))
+    .filter(({ partitions }) => partitions.length > 0);
+  const answers = {
+    directories: { errorCode, results: [directoryOf(topics, broker)] },
+    ends: { topics: led.map((topic) => offsets(topic, { offset: 1_000_000 })) },
+    groups: groups(() => ({ groupState: "Stable" })),
+    committed: groups((topic) => ({ topics: [offsets(topic, { committedOffset: 1_000_000 })] })),
+    assignedByBroker: groups(({ name: topicName, partitions }) => ({
+      members: [
+        { assignment: { topicPartitions: [{ topicName, partitions: partitions.map((one) => one.partitionIndex) }] } },
+      ],
+    })),
+  };
+  return new Map(Object.entries(answers).map(([probe, answer]) => [probe, JSON.stringify(answer)]));
+}
 
 function directoryOf(topics: Topics, broker: number) {
   const held = topics.map(({ name, partitions }) => ({

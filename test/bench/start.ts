@@ -3,16 +3,15 @@ import { createServer } from "node:net";
 import { once } from "node:events";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Page } from "@playwright/test";
 import type { Cluster } from "../../contract/inventory";
 import { launchApp, type Launched } from "../app/launch";
 import { freePort } from "../lab/free-port";
 import { provideDisplay } from "../setup/display";
-import { metric, usedBy } from "./real-app";
+import { usedBy } from "./real-app";
+import { scrolled } from "./scrolled";
 
 const clusterCount = 50;
 const hostsEach = 20;
-const frames = 240;
 
 /**
  * From the start of the built app until it shows what it knew of 1,000 hosts, and how that page scrolls. A first start finds all hosts refusing,
@@ -69,24 +68,6 @@ async function tellPainted({ app, page }: Launched): Promise<void> {
   console.log(
     `  shown ${Math.round(Number(await shown.jsonValue()) - startedAt)} ms after the start, ${cpuMs} ms of processor in all its processes`,
   );
-}
-
-/** Down and up again, a step each frame. */
-async function scrolled(page: Page): Promise<string> {
-  const cost = await page.context().newCDPSession(page);
-  await cost.send("Performance.enable", { timeDomain: "threadTicks" });
-  const before = await metric(cost, "TaskDuration");
-  const times = await page.getByRole("main").evaluate(async (main, count) => {
-    const drawnAt: number[] = [];
-    for (let frame = 0; frame <= count; frame += 1) {
-      main.scrollTop = (main.scrollHeight - main.clientHeight) * (1 - Math.abs(1 - (2 * frame) / count));
-      drawnAt.push(await new Promise(requestAnimationFrame));
-    }
-    return drawnAt;
-  }, frames);
-  const eachMs = (((await metric(cost, "TaskDuration")) - before) * 1_000) / frames;
-  const perSecond = (1_000 * frames) / (Math.max(...times) - Math.min(...times));
-  return `scrolled at ${perSecond.toFixed(0)} frames a second, ${eachMs.toFixed(1)} ms of the window's processor time each`;
 }
 
 function clusterAt(at: number): Cluster {

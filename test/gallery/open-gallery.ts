@@ -4,8 +4,11 @@ import { electronProgram } from "../setup/electron-runtime.mjs";
 import { nowMs } from "./moment";
 import { serveGallery } from "./serve";
 
-/** Shows the gallery in a window of the real Electron while `use` works with it; without a display it makes one. */
-export async function inGallery(use: (page: Page, address: string) => Promise<void>): Promise<void> {
+/** Shows the gallery in a window of the real Electron while `use` works with it; without a display it makes one. Frames are counted by the real clock only. */
+export async function inGallery(
+  use: (page: Page, address: string) => Promise<void>,
+  clock: "standing" | "real" = "standing",
+): Promise<void> {
   const served = await serveGallery(false);
   const endDisplay = await provideDisplay();
   const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
@@ -17,7 +20,7 @@ export async function inGallery(use: (page: Page, address: string) => Promise<vo
     const page = await app.firstWindow();
     // The first page waits until every case of its fleet is judged.
     page.setDefaultTimeout(120_000);
-    await page.clock.setFixedTime(nowMs());
+    if (clock === "standing") await page.clock.setFixedTime(nowMs());
     page.on("pageerror", (error) => console.error(error));
     await use(page, served.address);
   } finally {

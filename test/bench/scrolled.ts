@@ -1,0 +1,22 @@
+import type { Page } from "@playwright/test";
+import { metric } from "./real-app";
+
+const frames = 240;
+
+/** Down and up again, a step each frame. */
+export async function scrolled(page: Page): Promise<string> {
+  const cost = await page.context().newCDPSession(page);
+  await cost.send("Performance.enable", { timeDomain: "threadTicks" });
+  const before = await metric(cost, "TaskDuration");
+  const times = await page.getByRole("main").evaluate(async (main, count) => {
+    const drawnAt: number[] = [];
+    for (let frame = 0; frame <= count; frame += 1) {
+      main.scrollTop = (main.scrollHeight - main.clientHeight) * (1 - Math.abs(1 - (2 * frame) / count));
+      drawnAt.push(await new Promise(requestAnimationFrame));
+    }
+    return drawnAt;
+  }, frames);
+  const eachMs = (((await metric(cost, "TaskDuration")) - before) * 1_000) / frames;
+  const perSecond = (1_000 * frames) / (Math.max(...times) - Math.min(...times));
+  return `scrolled at ${perSecond.toFixed(0)} frames a second, ${eachMs.toFixed(1)} ms of the window's processor time each`;
+}
