@@ -10,6 +10,8 @@ import { kafkaProbes, type KafkaProbes } from "../../main/engine/kafka/probes";
 import { renewDirectories } from "../../main/engine/kafka/recovery/renew-directories";
 import { kafkaSettings, type KafkaSite } from "../../main/engine/kafka/settings";
 import { serverIn, snapshotKafka, type KafkaSnapshot } from "../../main/engine/kafka/snapshot";
+import { numberOf } from "../../main/engine/shared/figure-of";
+import { assessAltered } from "./altered";
 import { replay, type Alter } from "./case";
 
 type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
@@ -118,4 +120,17 @@ describe("a log directory that a broker has given up", () => {
       rmSync(root, { recursive: true });
     }
   });
+});
+
+it("counts as many replicas by log directory and by rack as by broker, and as many leaders by rack", () => {
+  const { balances } = assessAltered("kafka", "healthy", (raw) => raw);
+  const sumOf = (measure: string): number =>
+    (balances.find((one) => one.measure === `kafka/balance.${measure}`)?.shares ?? []).reduce(
+      (sum, { amount }) => sum + (numberOf(amount) ?? NaN),
+      0,
+    );
+  expect(sumOf("leaders")).toBeGreaterThan(0);
+  expect(["directory-replicas", "rack-replicas", "rack-leaders"].map(sumOf)).toEqual(
+    ["replicas", "replicas", "leaders"].map(sumOf),
+  );
 });

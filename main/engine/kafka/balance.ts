@@ -3,6 +3,7 @@ import type { Figure, Unit } from "../../../contract/figure";
 import { sentence } from "../../../contract/sentence";
 import { known, missing, numberOf } from "../shared/figure-of";
 import { shareOut } from "../shared/shares";
+import type { LogDirectory } from "./answers";
 import { bytesFigure, countFigure, messagesFigure } from "./members";
 import { placedIn, placesIn } from "./placement";
 import { everyPartition, spreadPartitions } from "./recovery/move-partitions";
@@ -15,22 +16,27 @@ const tolerance = 1.2;
 export function kafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] {
   const brokers = snapshot.servers.filter(({ site }) => site.settings.isBroker);
   const plans = plansFor(snapshot);
-  const disks = brokers.flatMap(directoriesOf);
+  const leaders = (server: Server): Figure => countFigure(snapshot, server, "leaders");
+  const replicas = (server: Server): Figure => countFigure(snapshot, server, "replicas");
+  const byDirectory = (unit: Unit, amountOf: (directory: LogDirectory) => number): Shares =>
+    brokers.flatMap((server) => directoriesOf(server, unit, amountOf));
+  const disks = byDirectory("bytes", ({ usedBytes }) => usedBytes);
   return [
-    shareOut("kafka/balance.leaders", "count", brokers, (server) => countFigure(snapshot, server, "leaders"), {
-      tolerance,
-      plan: plans.leaders,
-    }),
-    shareOut("kafka/balance.replicas", "count", brokers, (server) => countFigure(snapshot, server, "replicas"), {
-      tolerance,
-      plan: plans.replicas,
-    }),
+    shareOut("kafka/balance.leaders", "count", brokers, leaders, { tolerance, plan: plans.leaders }),
+    shareOut("kafka/balance.replicas", "count", brokers, replicas, { tolerance, plan: plans.replicas }),
     loadOf("kafka/balance.bytes", "bytes", sharesOf(brokers, bytesFigure)),
     loadOf("kafka/balance.messages", "per-second", sharesOf(brokers, messagesFigure)),
-    ...(disks.length > brokers.length ? [loadOf("kafka/balance.directories", "bytes", disks)] : []),
+    ...(disks.length > brokers.length
+      ? [
+          loadOf("kafka/balance.directories", "bytes", disks),
+          countsOf("kafka/balance.directory-replicas", byDirectory("count", replicasIn)),
+        ]
+      : []),
     ...(snapshot.racks === null
       ? []
       : [
+          countsOf("kafka/balance.rack-leaders", byRack(snapshot, leaders)),
+          countsOf("kafka/balance.rack-replicas", byRack(snapshot, replicas)),
           loadOf("kafka/balance.rack-bytes", "bytes", byRack(snapshot, bytesFigure)),
           loadOf("kafka/balance.rack-messages", "per-second", byRack(snapshot, messagesFigure)),
         ]),
@@ -47,15 +53,27 @@ function loadOf(measure: string, unit: keyof typeof worthSharing, shares: Shares
   return shareOut(measure, unit, shares, ({ amount }) => amount, { tolerance: matters ? tolerance : null });
 }
 
+/** Without a goal: racks differ in their number of brokers, and brokers in that of their disks. */
+const countsOf = (measure: string, shares: Shares): Balance =>
+  shareOut(measure, "count", shares, ({ amount }) => amount);
+
+const replicasIn = ({ sizes }: LogDirectory): number => [...sizes.values()].reduce((sum, { size }) => sum + size, 0);
+
 const sharesOf = (brokers: readonly Server[], amountOf: (server: Server) => Figure): Shares =>
   brokers.map((server) => ({ member: server.member, amount: amountOf(server) }));
 
-function directoriesOf({ member, directories }: Server): Shares {
+function directoriesOf(
+  { member, directories }: Server,
+  unit: Unit,
+  amountOf: (directory: LogDirectory) => number,
+): Shares {
   const { id } = directories.evidence;
   if (directories.kind !== "value") return [{ member, amount: missing(directories.reason, id) }];
-  return directories.value.map(({ path, usedBytes, hasFailed }) => ({
-    member: `${member}:${path}`,
-    amount: hasFailed ? missing(sentence("kafka/directory-unread"), id) : known(usedBytes, "bytes", id),
+  return directories.value.map((directory) => ({
+    member: `${member}:${directory.path}`,
+    amount: directory.hasFailed
+      ? missing(sentence("kafka/directory-unread"), id)
+      : known(amountOf(directory), unit, id),
   }));
 }
 
