@@ -9,12 +9,7 @@ import { certificateRecordSchema, knownCertificateSchema, type KnownCertificate 
 import type { EventName, EventPayload } from "../../contract/channels";
 import { saidOf } from "../../contract/findings";
 import { hostKeyRecordSchema } from "../../contract/host-keys";
-import { importedHostSchema, type ImportedHost } from "../../contract/hosts";
-import { clusterSchema, type Cluster, type Login } from "../../contract/inventory";
-import { muteSchema, type Mute } from "../../contract/mutes";
-import { maintenanceSchema, type Maintenance } from "../../contract/maintenance";
-import { preferencesSchema, standardPreferences } from "../../contract/preferences";
-import { reportedSchema, type Reported } from "../../contract/report";
+import type { Cluster, Login } from "../../contract/inventory";
 import { say, wordsOf } from "../../contract/say";
 import { sentence } from "../../contract/sentence";
 import { clusterChangeSchema } from "../../contract/settings";
@@ -41,6 +36,7 @@ import { withImported } from "./imports";
 import { answerFromKept } from "./kept-secrets";
 import { createPasswords } from "./passwords";
 import { createQuestions } from "./questions";
+import { openStores } from "./stores";
 import { windowFirst } from "./window-first";
 import { keepPastFigures } from "../monitor/past-figures";
 import { createMonitor } from "../monitor/monitor";
@@ -63,29 +59,16 @@ import { createSystemSsh } from "../ssh/system/system-ssh";
 import { reachedAs } from "../ssh/config/route";
 import { openAuditLog } from "../store/audit-log";
 import { createDamageLog } from "../store/damage-log";
-import { createDebugLog } from "../store/debug-log";
-import { createHistory } from "../store/history";
-import { createKnownThen } from "../store/known-then";
-import { createPast } from "../store/past";
 import { openDocument } from "../store/durable-file";
 import { createSecretVault } from "../store/secrets";
 
 /** A question waits this long for the person at the desktop. */
 const questionWaitMs = 60_000;
 const lookEveryMs = 500;
-/** About three thousand whole series; more of them reach less far back. */
-const historyMaxBytes = 512 * 2 ** 20;
-/** About a million findings that came and went. */
-const pastMaxBytes = 256 * 2 ** 20;
-
 const howEndedLimits = {
   deadlineMs: 10_000,
   maxBytes: 4_096,
 };
-/** Eight days of some fifty clusters, and their changes; of more it is less. */
-const knownThenMaxBytes = 512 * 2 ** 20;
-
-const debugLogMaxBytes = 5 * 2 ** 20;
 
 /** Builds the parts in order; the only place where instances are made. Throws where its directory cannot be used. */
 export function createCore(parts: CoreParts): Core {
@@ -97,25 +80,8 @@ export function createCore(parts: CoreParts): Core {
   const at = (file: string): string => join(parts.userDataDirectory, file);
   const damage = createDamageLog(parts.userDataDirectory, () => announce("damage:changed", [...damage.unseen()]));
   const care = { nowMs: () => clock.nowMs(), noted: damage.note };
-  const inventory = openDocument<Cluster[]>(at("inventory.json"), z.array(clusterSchema), [], care);
-  const preferences = openDocument(at("preferences.json"), preferencesSchema, standardPreferences, {
-    ...care,
-    // Whether it was read only is what may have been lost.
-    standIn: (one) => ({ ...one, readOnly: true }),
-  });
-  const debugLog = createDebugLog({
-    path: at("debug.log"),
-    isOn: () => preferences.read().debugLog === true,
-    nowMs: () => clock.nowMs(),
-    maxBytes: debugLogMaxBytes,
-  });
-  const history = createHistory({ path: at("history.sqlite"), nowMs: () => clock.nowMs(), maxBytes: historyMaxBytes });
-  const past = createPast({ path: at("past.sqlite"), nowMs: () => clock.nowMs(), maxBytes: pastMaxBytes });
-  const knownThen = createKnownThen({
-    path: at("known.sqlite"),
-    nowMs: () => clock.nowMs(),
-    maxBytes: knownThenMaxBytes,
-  });
+  const stores = openStores(at, clock, care);
+  const { inventory, preferences, debugLog, history, past, knownThen, hosts, mutes, maintenance } = stores;
   const questions = createQuestions({
     newId: randomUUID,
     raised: (question) => announce("question:raised", question),
@@ -134,10 +100,6 @@ export function createCore(parts: CoreParts): Core {
 
   const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
   const config = (): ReturnType<typeof readSshConfig> => readSshConfig(parts.sshConfigPath, desktop);
-  const hosts = openDocument<ImportedHost[]>(at("hosts.json"), z.array(importedHostSchema), [], care);
-  const reported = openDocument<Reported[]>(at("reported.json"), z.array(reportedSchema), [], care);
-  const mutes = openDocument<Mute[]>(at("mutes.json"), z.array(muteSchema), [], care);
-  const maintenance = openDocument<Maintenance[]>(at("maintenance.json"), z.array(maintenanceSchema), [], care);
   const resolve = async (login: Login): Promise<ResolvedLogin> =>
     resolveLogin(await config(), withImported(hosts.read(), login));
   const secrets = createSessionSecrets();
@@ -329,13 +291,8 @@ export function createCore(parts: CoreParts): Core {
     core: parts,
     byItself,
     clock,
-    inventory,
-    preferences,
+    ...stores,
     damage,
-    debugLog,
-    history,
-    past,
-    knownThen,
     questions,
     access,
     secrets,
@@ -354,10 +311,6 @@ export function createCore(parts: CoreParts): Core {
     log: openAuditLog(at("changes.log"), clusterChangeSchema),
     operator: desktop.user,
     engineOf,
-    hosts,
-    maintenance,
-    reported,
-    mutes,
     config,
     sshConfigPath: parts.sshConfigPath ?? join(desktop.homeDirectory, ".ssh", "config"),
     wire,

@@ -1,94 +1,30 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import type { Assessment, ClusterSummary } from "../../contract/assessment";
-import type { KnownCertificate } from "../../contract/certificates";
-import type { EventName, EventPayload, Gives, Takes } from "../../contract/channels";
-import type { ImportedHost } from "../../contract/hosts";
-import type { Cluster, EngineDescription, KnownHost, Login } from "../../contract/inventory";
-import type { Maintenance } from "../../contract/maintenance";
+import type { Assessment } from "../../contract/assessment";
+import type { Cluster, EngineDescription } from "../../contract/inventory";
 import type { ClusterChange } from "../../contract/settings";
-import type { Mute } from "../../contract/mutes";
-import type { Preferences } from "../../contract/preferences";
 import { redactAll } from "../../contract/redact";
-import type { Reported } from "../../contract/report";
-import { sentence, type Code, type Sentence } from "../../contract/sentence";
-import type { ByItself } from "./by-itself";
+import { sentence, type Code } from "../../contract/sentence";
 import { catalogues } from "./catalogue";
-import type { Clock } from "../clock";
-import type { CoreParts } from "./port";
-import { discover } from "../discover/discover";
-import { listProcesses } from "../discover/processes";
-import type { AnyEngine } from "../engine/engine";
 import { engines } from "../engine/registry";
 import { readHosts } from "../import/read-hosts";
 import { readLogs } from "../logs/read-logs";
 import { siteOf } from "../monitor/gather";
-import type { Monitor } from "../monitor/monitor";
-import { reasonOf } from "../probe/run-probes";
-import type { Wire } from "../probe/wire/wire";
-import type { Runner } from "../recovery/runner";
-import type { Access } from "../ssh/access";
-import type { SessionSecrets } from "../ssh/session-secrets";
-import { brokenLines, knownHost, listHosts, resolveLogin } from "../ssh/config/resolve-login";
-import { refused, type SshConfig } from "../ssh/config/ssh-config";
-import type { AuditLog } from "../store/audit-log";
-import type { DamageLog } from "../store/damage-log";
-import type { DebugLog } from "../store/debug-log";
-import type { HistoryStore } from "../store/history";
-import type { KnownThen } from "../store/known-then";
-import type { PastStore } from "../store/past";
-import { writeWhole, type Document } from "../store/durable-file";
-import type { SecretVault } from "../store/secrets";
+import { brokenLines, listHosts } from "../ssh/config/resolve-login";
+import { refused } from "../ssh/config/ssh-config";
+import { writeWhole } from "../store/durable-file";
 import { RequestError, type Handlers } from "./answer";
-import type { HostKeyDesk } from "./host-keys";
-import type { CertificateDesk } from "./certificates";
 import { createClusterDesk } from "./cluster-desk";
 import { fleetAt, knownAt } from "./known-at";
 import { diagnostics } from "./diagnostics";
 import { exportReport } from "./export-report";
-import { createImportDesk, withImported } from "./imports";
-import { muteAt, withMute } from "./mutes";
+import { createImportDesk } from "./imports";
+import { withMute } from "./mutes";
 import { createMaintenanceDesk } from "./maintenance";
-import { changeLogins, keptLogins, loginChanges, refuseOtherLogin } from "./logins";
-import type { Passwords } from "./passwords";
-import type { Questions } from "./questions";
-import { createRows } from "./summary";
-
-export interface HandlerParts {
-  readonly core: CoreParts;
-  readonly clock: Clock;
-  readonly inventory: Document<Cluster[]>;
-  readonly preferences: Document<Preferences>;
-  readonly damage: DamageLog;
-  readonly debugLog: DebugLog;
-  readonly history: HistoryStore;
-  readonly past: PastStore;
-  readonly knownThen: KnownThen;
-  readonly questions: Questions;
-  readonly access: Access;
-  readonly secrets: SessionSecrets;
-  readonly passwords: Passwords;
-  readonly vault: SecretVault;
-  readonly hostKeys: HostKeyDesk;
-  readonly certificates: CertificateDesk;
-  /** By host, the discovery that reached it last. */
-  readonly walks: Map<string, string>;
-  /** What people changed of kept clusters. */
-  readonly log: AuditLog<ClusterChange>;
-  readonly operator: string;
-  readonly engineOf: (cluster: Cluster) => AnyEngine;
-  readonly hosts: Document<ImportedHost[]>;
-  readonly maintenance: Document<Maintenance[]>;
-  readonly reported: Document<Reported[]>;
-  readonly mutes: Document<Mute[]>;
-  readonly config: () => Promise<SshConfig>;
-  readonly sshConfigPath: string;
-  readonly wire: Wire;
-  readonly monitor: Monitor;
-  readonly runner: Runner;
-  readonly byItself: ByItself;
-  readonly announce: <N extends EventName>(name: N, payload: EventPayload<N>) => void;
-}
+import { changeLogins, keptLogins, loginChanges } from "./logins";
+import { findCluster, knownHosts } from "./find-cluster";
+import { followFleet } from "./fleet";
+import type { HandlerParts } from "./handler-parts";
 
 export interface CoreHandlers {
   readonly requests: Handlers;
@@ -98,10 +34,6 @@ export interface CoreHandlers {
   readonly begin: (cluster: Cluster) => void;
 }
 
-const discoveryCallMs = 10_000;
-/** What every engine together looks for among a host's processes. */
-const processNames = [...new Set(engines.flatMap((engine) => engine.discovery?.processNames ?? []))];
-
 /** From the name of a request to what the core does for it. */
 export function createHandlers(parts: HandlerParts): CoreHandlers {
   const clusterOf = (clusterId: string): Cluster => {
@@ -110,25 +42,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
       throw new RequestError("not-found", sentence("request/cluster-unknown", { cluster: clusterId }));
     return cluster;
   };
-  /** What each is read by. */
-  const begun = new Map<string, string>();
-  const readBy = ({ name, members }: Cluster): string => JSON.stringify([name, members]);
-  let known = { clusters: parts.inventory.read(), logins: keptLogins(parts.inventory.read()) };
-  /** Made anew only for another inventory: at the start it is asked for each of its clusters. */
-  const loginsNow = (): typeof known.logins => {
-    const clusters = parts.inventory.read();
-    if (clusters !== known.clusters) known = { clusters, logins: keptLogins(clusters) };
-    return known.logins;
-  };
-  const begin = (cluster: Cluster): void => {
-    begun.set(cluster.clusterId, readBy(cluster));
-    const logins = loginsNow();
-    for (const { node, login } of cluster.nodes)
-      parts.access.know(node, withImported(parts.hosts.read(), logins.get(node) ?? login));
-    parts.monitor.add(cluster);
-  };
-  const recovering = (): Cluster | null =>
-    parts.inventory.read().find(({ clusterId }) => parts.runner.isUnderWay(clusterId)) ?? null;
+  const { begin, begun, recovering, followHosts, fleet, tellFleet, tellRead } = followFleet(parts);
   /** What to do about an open run comes to nothing where the journal keeps the app from it; the command line leaves it to the app anyway. */
   const refusalBy = (open: Cluster, code: Code): RequestError => {
     const barred = parts.core.mayRecover ? parts.runner.barred() : null;
@@ -137,49 +51,6 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
   const refuseWhileRecovering = (code: Code): void => {
     const open = recovering();
     if (open !== null) throw refusalBy(open, code);
-  };
-  let followed = { hosts: parts.hosts.read(), clusters: parts.inventory.read() };
-  /** Nodes get links to where their names point now, also when another process imported or changed a login; never under a recovery. */
-  const followHosts = (): void => {
-    const now = { hosts: parts.hosts.read(), clusters: parts.inventory.read() };
-    if ((now.hosts === followed.hosts && now.clusters === followed.clusters) || recovering() !== null) return;
-    followed = now;
-    for (const [node, login] of keptLogins(now.clusters)) parts.access.know(node, withImported(now.hosts, login));
-  };
-  const rowOf = createRows();
-  const rowNow = (cluster: Cluster): ClusterSummary =>
-    rowOf(
-      cluster,
-      parts.monitor.latest(cluster.clusterId),
-      parts.runner.openRun(cluster.clusterId)?.runId ?? null,
-      muteAt(parts.mutes.read(), cluster.clusterId, parts.clock.nowMs()),
-    );
-  /** What is read as it stands there; null while a part of it is not. */
-  let begunInventory: readonly Cluster[] | null = null;
-  /** What the view was told of last. */
-  let toldInventory: readonly Cluster[] | null = null;
-  const fleet = (): ClusterSummary[] => {
-    followHosts();
-    const clusters = parts.inventory.read();
-    // Another process, such as the command line beside the open app, may have added or changed some; never under a recovery.
-    const changed = clusters.filter((one) => begun.get(one.clusterId) !== readBy(one));
-    const free = changed.filter(({ clusterId }) => !parts.runner.isUnderWay(clusterId));
-    free.forEach(begin);
-    begunInventory = free.length === changed.length ? clusters : null;
-    return clusters.map(rowNow);
-  };
-  const tellFleet = (): void => {
-    const rows = fleet();
-    toldInventory = begunInventory;
-    parts.announce("fleet:changed", rows);
-  };
-  const tellRead = (clusterId: string): void => {
-    const clusters = parts.inventory.read();
-    // A reading of one cluster costs the others nothing, however many there are.
-    if (clusters !== toldInventory) return tellFleet();
-    followHosts();
-    const cluster = clusters.find((one) => one.clusterId === clusterId);
-    if (cluster !== undefined) parts.announce("cluster:changed", rowNow(cluster));
   };
   const imports = createImportDesk({
     hosts: parts.hosts,
@@ -335,7 +206,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     "hosts:list": async () => [...knownHosts(parts, await parts.config())],
     "hosts:preview-import": ({ format }) => imports.preview(format),
     "hosts:accept-import": ({ importId }) => imports.accept(importId),
-    "discovery:start": (argument) => find(parts, argument),
+    "discovery:start": (argument) => findCluster(parts, argument),
     "discovery:keep": async ({ name, cluster }) => {
       const { engine, members } = cluster;
       const logins = keptLogins(parts.inventory.read());
@@ -414,64 +285,6 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     },
   };
   return { requests, tellRead, begin };
-}
-
-/** Imported hosts stand before aliases of ssh_config, as they do when a login is resolved. */
-function knownHosts(parts: HandlerParts, config: SshConfig): readonly KnownHost[] {
-  const imported = parts.hosts.read().map(({ name, login }) => knownHost(config, name, login));
-  const names = new Set(imported.map(({ alias }) => alias));
-  return [...imported, ...listHosts(config).filter(({ alias }) => !names.has(alias))];
-}
-
-async function find(
-  parts: HandlerParts,
-  { discoveryId, login, service = { user: "", certFile: "", keyFile: "" } }: Takes<"discovery:start">,
-): Promise<Gives<"discovery:start">> {
-  const startedAt = parts.clock.nowMs();
-  const config = await parts.config();
-  const hosts = knownHosts(parts, config);
-  // Read at each host: a login that is changed while a cluster is looked for must not be set back.
-  const kept = (node: string): Login | undefined => keptLogins(parts.inventory.read()).get(node);
-  refuseOtherLogin(kept(login.host), login);
-  const found = await discover(
-    {
-      engines,
-      reach: async (node) => {
-        const login = withImported(parts.hosts.read(), kept(node.node) ?? node.login);
-        parts.walks.set(node.node, discoveryId);
-        parts.access.know(node.node, login);
-        return Promise.resolve({
-          access: parts.access.node(node.node),
-          address: resolveLogin(config, login).hostName,
-        });
-      },
-      aliasOf: (name) => hosts.find(({ alias, hostName }) => alias === name || hostName === name)?.alias ?? null,
-      asks: (access, address, { addresses }) => ({
-        address,
-        addresses,
-        given: service,
-        processes: oncePer(() => listProcesses(access, processNames)),
-        call: (call) => parts.wire.call(access, call, discoveryCallMs),
-        reasonOf: (error) => reasonOf(error, access.node),
-      }),
-      reasonOf,
-      progress: (line) => parts.announce("discovery:progress", { discoveryId, line }),
-    },
-    discoveryId,
-    login,
-  );
-  return { ...found, notes: parts.certificates.since(startedAt).map(firstSeen) };
-}
-
-function firstSeen({ node, service, certificate }: KnownCertificate): Sentence {
-  const { fingerprint, subject, validUntil } = certificate;
-  return sentence("discover/certificate", { node, service, fingerprint, subject, until: validUntil });
-}
-
-/** Asks at the first call and gives the same answer to all. */
-function oncePer<T>(work: () => Promise<T>): () => Promise<T> {
-  let answer: Promise<T> | null = null;
-  return () => (answer ??= work());
 }
 
 /** From the host's own figure, so that logs are corrected by what is shown. */
