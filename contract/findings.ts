@@ -11,7 +11,17 @@ export function worstFirst(findings: readonly Finding[]): readonly Finding[] {
     shown.push(one);
     for (const other of [one, ...explainedBy(one, findings)]) told.add(other);
   }
-  return shown.sort((one, other) => bySeverity(one.level, other.level));
+  const feared = fearedAmong(shown);
+  const place = (one: Finding): number => (one.level === "critical" ? 0 : one === feared ? 1 : 2);
+  return shown.sort((one, other) => place(one) - place(other) || bySeverity(one.level, other.level));
+}
+
+/**
+ * The doubt that may be an outage, where something is wrong for certain beside it: a primary's host that lost its power shows as no more than
+ * standbys that receive nothing. With nothing certain it is more likely this desktop that is cut off.
+ */
+export function fearedAmong(findings: readonly Finding[]): Finding | undefined {
+  return findings.some(({ level }) => level === "degraded") ? findings.find((one) => one.mayBeCritical) : undefined;
 }
 
 /** What stands under a finding: what it explains, what that explains in turn, and so on. */

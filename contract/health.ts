@@ -28,6 +28,8 @@ export const findingSchema = z.object({
   facts: z.record(z.string(), factSchema),
   /** Present on a finding of level unknown: why it cannot be told. */
   reason: sentenceSchema.optional(),
+  /** On a doubt that would be critical if it were certain, such as whether anybody takes writes. */
+  mayBeCritical: z.literal(true).optional(),
   evidence: z.array(evidenceIdSchema),
   /** Desktop wall clock when this finding was first seen on this subject without a gap since. */
   firstSeenAt: z.number(),

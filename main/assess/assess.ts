@@ -146,12 +146,14 @@ function sight<S>(rules: readonly HealthRule<S>[], snapshot: S): readonly Findin
   return rules.flatMap((rule) =>
     rule.find(snapshot).map((seen: DoubtfulDetection): Finding => {
       const facts = { ...seen.facts };
+      const level = seen.level ?? rule.level;
       return {
         code: rule.code,
-        level: seen.cannotTell !== undefined ? "unknown" : (seen.level ?? rule.level),
+        level: seen.cannotTell !== undefined ? "unknown" : level,
         subject: seen.subject,
         facts,
         ...(seen.cannotTell !== undefined && { reason: seen.cannotTell }),
+        ...(seen.cannotTell !== undefined && level === "critical" && { mayBeCritical: true }),
         evidence: [...seen.evidence],
         firstSeenAt: 0,
         explainedBy: null,

@@ -1,48 +1,88 @@
 import type { Assessment } from "../../contract/assessment";
 import type { EventPayload } from "../../contract/channels";
-import { isSeenOnce, saidOf, worstFirst } from "../../contract/findings";
+import { fearedAmong, isSeenOnce, saidOf, worstFirst } from "../../contract/findings";
 import type { Preferences } from "../../contract/preferences";
 import { say, wordsOf } from "../../contract/say";
 import { sentence, type Catalogue } from "../../contract/sentence";
 
+/** `feared`: it may be critical, which cannot be told from here. */
+type Trouble = "critical" | "feared";
+
 export interface Alarm {
-  readonly kind: "critical" | "over";
+  readonly kind: Trouble | `${Trouble}-over`;
   readonly assessment: Assessment;
 }
 
 /** So many readings in a row must show that it is over: a cluster that is half back goes to and fro. */
 const looksForOver = 2;
+/** An election, or a host that is slow to answer, is over sooner. */
+const fearedAfterMs = 30_000;
+/** What shows again after so long is a new trouble, also where a doubt kept the end of the last one from being told. */
+const newAfterMs = 60_000;
+
+interface Given {
+  readonly trouble: Trouble;
+  /** The findings that showed it last, and how many hosts answered then. */
+  readonly codes: readonly string[];
+  readonly reached: number;
+  /** The first reading without a sign of it; null while there is one. */
+  readonly goneAt: number | null;
+  readonly betterLooks: number;
+}
 
 /**
- * Gives what a person is to be called for: a cluster that turned critical, and that this is over. A doubt calls nobody and ends nothing. What
- * began while it was to be quiet, or lasts when a mute ends, is told then if it is still so.
+ * Gives what a person is to be called for: a cluster that turned critical or may be so, and that this is over. A doubt alone calls nobody, and
+ * ends nothing. What began while it was to be quiet, or lasts when a mute ends, is told then if it is still so.
  */
 export function createAlarms(
   isQuiet: () => boolean,
   isMuted: (clusterId: string) => boolean,
 ): (assessment: Assessment) => Alarm | null {
-  /** Of each cluster whose alarm was given, how many readings in a row showed it better. */
-  const given = new Map<string, number>();
+  const given = new Map<string, Given | null>();
   return (assessment) => {
-    const { clusterId, level, staleAfterMs, findings } = assessment;
-    if (staleAfterMs <= 0 || level === "unknown" || findings.some(isSeenOnce)) return null;
+    const { clusterId, staleAfterMs, findings } = assessment;
+    if (staleAfterMs <= 0 || findings.some(isSeenOnce)) return null;
     // When a mute ends the person is called anew: they asked to be reminded.
     if (isMuted(clusterId)) {
       given.delete(clusterId);
       return null;
     }
-    const looks = given.get(clusterId);
-    if (level === "critical") {
-      if (looks === undefined && isQuiet()) return null;
-      given.set(clusterId, 0);
-      return looks === undefined ? { kind: "critical", assessment } : null;
-    }
-    if (looks === undefined) return null;
-    given.set(clusterId, looks + 1);
-    if (looks + 1 < looksForOver) return null;
-    given.delete(clusterId);
-    return isQuiet() ? null : { kind: "over", assessment };
+    const { next, kind } = after(given.get(clusterId) ?? null, assessment);
+    const isHeld = kind !== null && isQuiet();
+    if (!isHeld || next === null) given.set(clusterId, next);
+    return kind === null || isHeld ? null : { kind, assessment };
   };
+}
+
+/** Pure. What one more reading makes of the last alarm, and what is to be told of it. */
+function after(
+  last: Given | null,
+  assessment: Assessment,
+): { readonly next: Given | null; readonly kind: Alarm["kind"] | null } {
+  const { level, findings, nodes, takenAt } = assessment;
+  const reached = nodes.filter(({ reachability }) => reachability.state === "reachable").length;
+  const feared = fearedAmong(findings);
+  const codes = findings.filter((one) => one.level === "critical" || one === feared).map(({ code }) => code);
+  const seen = { codes, reached, goneAt: null, betterLooks: 0 };
+  const trouble = troubleOf(assessment);
+  const isNew = last === null || takenAt - (last.goneAt ?? takenAt) > newAfterMs;
+  if (trouble !== null && (isNew || (trouble === "critical" && last.trouble === "feared")))
+    return { next: { trouble, ...seen }, kind: trouble };
+  if (last === null) return { next: null, kind: null };
+  if (trouble !== null) return { next: { ...last, ...seen }, kind: null };
+  const isDoubted = findings.some((one) => one === feared || (one.mayBeCritical && last.codes.includes(one.code)));
+  if (isDoubted) return { next: { ...last, betterLooks: 0 }, kind: null };
+  // What a host showed is not over because that host is out of reach.
+  const isBetter = level !== "unknown" && reached >= last.reached;
+  const betterLooks = isBetter ? last.betterLooks + 1 : 0;
+  if (betterLooks >= looksForOver) return { next: null, kind: `${last.trouble}-over` };
+  return { next: { ...last, goneAt: last.goneAt ?? takenAt, betterLooks }, kind: null };
+}
+
+function troubleOf({ level, findings, takenAt }: Assessment): Trouble | null {
+  if (level === "critical") return "critical";
+  const feared = fearedAmong(findings);
+  return feared !== undefined && takenAt - feared.firstSeenAt >= fearedAfterMs ? "feared" : null;
 }
 
 /** Pure. `minuteOfDay` is by the desktop's own clock; quiet hours may span midnight. */
@@ -64,10 +104,10 @@ export function alarmWords(
   const { clusterId, name, findings } = assessment;
   const [worst] = worstFirst(findings);
   const has = (code: string): boolean => wordsOf(catalogue, code) !== undefined;
-  const title = sentence(kind === "critical" ? "request/alarm-critical" : "request/alarm-over", { name });
+  const title = sentence(`request/alarm-${kind}`, { name });
   return {
     clusterId,
-    kind,
+    kind: kind === "critical" || kind === "feared" ? "critical" : "over",
     title: say(catalogue, language, title),
     body: worst === undefined ? "" : say(catalogue, language, saidOf(worst, has)),
   };

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { chainUnder, explainedBy, wantsAnotherLook, worstFirst } from "../../contract/findings";
 import type { Finding, FindingCode } from "../../contract/health";
 import { kafka } from "../../main/engine/kafka";
+import { postgresql } from "../../main/engine/postgresql";
 import { assessCase } from "../engine/judged";
 
 const finding = (code: FindingCode, by: FindingCode | null): Finding => ({
@@ -54,4 +55,9 @@ it("begins a chain with the server that is gone, unless something else was seen 
   expect(first(findings)).toBe("kafka/ServerStopped");
   const lacking = "kafka/PartitionsLackReplicas";
   expect(first(findings.map((one) => (one.code === lacking ? { ...one, firstSeenAt: -1 } : one)))).toBe(lacking);
+});
+
+it("tells first that writes may have stopped, where standbys receive nothing from a host that is lost", () => {
+  const { findings } = postgresql.open((engine) => assessCase(engine, "primary-host-gone"));
+  expect(worstFirst(findings)[0]).toMatchObject({ code: "postgresql/NoPrimary", level: "unknown" });
 });

@@ -8,13 +8,14 @@ import { attentionOf } from "../../main/core/attention";
 import { catalogues } from "../../main/core/catalogue";
 import { muteAt, withMute } from "../../main/core/mutes";
 import { summaryOf } from "../../main/core/summary";
+import { assessmentOfCase } from "../gallery/recorded-fleet";
 import { withFinding } from "../store/assessments";
 
 const cluster: Cluster = { clusterId: "one", name: "db", engine: "postgresql", nodes: [], members: [], addedAt: 0 };
 
 const never = (): boolean => false;
 
-it("calls once for what turned critical and once for its end, and never for a doubt", () => {
+it("calls once for what turned critical and once for its end, and never for a doubt alone", () => {
   const alarms = createAlarms(never, never);
   const levels = [
     null,
@@ -29,7 +30,7 @@ it("calls once for what turned critical and once for its end, and never for a do
     null,
   ] as const;
   const given = levels.map((level, at) => alarms(withFinding(at * 5_000, level))?.kind ?? null);
-  expect(given).toEqual([null, null, "critical", null, null, null, null, null, "over", null]);
+  expect(given).toEqual([null, null, "critical", null, null, null, null, null, "critical-over", null]);
 });
 
 it("does not call for one look alone, nor on what was read before the desktop slept", () => {
@@ -39,6 +40,45 @@ it("does not call for one look alone, nor on what was read before the desktop sl
   expect(alarms({ ...seen, findings: once })).toBeNull();
   expect(alarms({ ...seen, staleAfterMs: 0 })).toBeNull();
   expect(alarms(seen)?.kind).toBe("critical");
+});
+
+/** What a person is told while recorded cases follow one another, each for a minute. */
+function callsOver(...cases: readonly string[]): readonly string[] {
+  const alarms = createAlarms(never, never);
+  return cases.flatMap((name, at) => {
+    const seen = assessmentOfCase(`postgresql/${name}`, 0);
+    const findings = seen.findings.map((one) => ({ ...one, firstSeenAt: at * 60_000 }));
+    return [0, 20_000, 40_000, 59_000].flatMap((afterMs) => {
+      const alarm = alarms({ ...seen, clusterId: "one", name: "db", findings, takenAt: at * 60_000 + afterMs });
+      return alarm === null ? [] : [alarmWords(alarm, catalogues.en, "en").title];
+    });
+  });
+}
+
+it.each([
+  [
+    ["healthy", "primary-host-gone", "healthy"],
+    ["db may be critical", "db is not critical"],
+  ],
+  [
+    ["primary-host-gone", "primary-killed"],
+    ["db may be critical", "db is critical"],
+  ],
+  [["primary-killed", "primary-host-gone", "primary-host-gone", "primary-killed"], ["db is critical"]],
+  [["healthy", "one-node-unreachable", "standby-stopped"], []],
+])("when a primary's host is lost, %j gives %j", (cases, calls) => {
+  expect(callsOver(...cases)).toEqual(calls);
+});
+
+it("calls for a second outage, though a host stayed out of reach after the first", () => {
+  const calls = callsOver("primary-killed", "one-node-unreachable", "one-node-unreachable", "primary-killed");
+  expect(calls).toEqual(["db is critical", "db is critical"]);
+});
+
+it("does not say that it is over because the host that showed it is out of reach", () => {
+  const alarms = createAlarms(never, never);
+  alarms(withFinding(0, "critical"));
+  expect([5_000, 10_000].map((atMs) => alarms(withFinding(atMs, "degraded", { nodes: [] })))).toEqual([null, null]);
 });
 
 it("tells what began in quiet hours when they are over, if it is still so", () => {
