@@ -34,10 +34,12 @@ export type Incident = z.infer<typeof incidentSchema>;
 export const periodSchema = stretchSchema.extend({
   watchedMs: z.number(),
   levelMs: z.record(levelSchema, z.number()),
+  /** Of the degraded time, that in which it may have been critical: this could not be told. */
+  fearedMs: z.number(),
   incidents: z.array(incidentSchema),
   /** Who took over and what was done outside of every incident, as in planned work. */
   between: incidentSchema.pick({ takeovers: true, runs: true }),
-  /** What else was found and was certain, by its beginning. */
+  /** What else was found for certain, and what may have been critical, by its beginning. */
   others: z.array(stretchSchema.extend({ finding: findingSchema, end: endSchema, times: z.number() })),
   /** Times in which nobody looked, but for moments. */
   unwatched: z.array(stretchSchema),
@@ -81,7 +83,8 @@ export function periodOf(past: Past, runs: readonly RunRecord[]): Period {
     Math.max(0, Math.min(one.untilMs, past.untilMs) - Math.max(one.fromMs, past.fromMs));
   const levelMs: Record<Level, number> = { ok: 0, watch: 0, degraded: 0, critical: 0, unknown: 0 };
   for (const one of past.episodes) if (one.told.kind === "level") levelMs[one.told.level] += within(one);
-  const incidents = incidentsOf(past, runs);
+  const incidents = incidentsOf(past, runs).map((one) => cutTo(past, one));
+  const feared = fearedIn(past);
   const causes = new Set(incidents.map(({ cause }) => cause));
   const isBetween = (atMs: number): boolean =>
     atMs >= past.fromMs && atMs <= past.untilMs && !incidents.some((one) => belongsTo(one, atMs));
@@ -90,6 +93,7 @@ export function periodOf(past: Past, runs: readonly RunRecord[]): Period {
     untilMs: past.untilMs,
     watchedMs: past.watched.reduce((sum, one) => sum + within(one), 0),
     levelMs,
+    fearedMs: feared.reduce((sum, one) => sum + within(one), 0),
     incidents,
     between: {
       takeovers: takeovers(past)
@@ -97,11 +101,35 @@ export function periodOf(past: Past, runs: readonly RunRecord[]): Period {
         .map(({ kind: _kind, ...one }) => one),
       runs: runs.filter(({ approvedAt }) => isBetween(approvedAt)),
     },
-    others: coursesOf(past).filter(
-      ({ finding }) => finding.level !== "unknown" && finding.explainedBy === null && !causes.has(finding),
-    ),
+    others: coursesOf(past)
+      .filter(({ finding }) => finding.explainedBy === null && !causes.has(finding))
+      .filter(
+        (one) =>
+          one.finding.level !== "unknown" || (one.finding.mayBeCritical && feared.some((at) => overlaps(one, at))),
+      ),
     unwatched: gapsIn(past),
   };
+}
+
+/** An incident keeps its true beginning, but what lay before the time is not counted for it. */
+function cutTo({ fromMs, episodes }: Past, incident: Incident): Incident {
+  const beforeMs = episodes
+    .filter((one) => one.told.kind === "level" && one.told.level === "critical" && overlaps(one, incident))
+    .reduce((sum, one) => sum + Math.max(0, Math.min(one.untilMs, fromMs) - one.fromMs), 0);
+  return { ...incident, criticalMs: incident.criticalMs - beforeMs };
+}
+
+/** The degraded times in which a doubt may have hidden an outage; none overlaps another. */
+function fearedIn({ episodes }: Past): readonly Stretch[] {
+  const doubts = episodes.filter(({ told }) => told.kind === "finding" && told.finding.mayBeCritical);
+  const feared: Stretch[] = [];
+  for (const level of episodes.filter(({ told }) => told.kind === "level" && told.level === "degraded"))
+    for (const doubt of doubts) {
+      const fromMs = Math.max(level.fromMs, doubt.fromMs, feared.at(-1)?.untilMs ?? -Infinity);
+      const untilMs = Math.min(level.untilMs, doubt.untilMs);
+      if (untilMs > fromMs) feared.push({ fromMs, untilMs });
+    }
+  return feared;
 }
 
 /** Pure. The worst that a time had, whatever is so now; unknown where for most of it nobody looked, or nothing could be read. */

@@ -34,7 +34,7 @@ interface ReportExportParts {
   readonly runner: Runner;
 }
 
-/** Writes the report of a cluster, or of all that were read, to where the person chooses; null when they closed the dialog. */
+/** Writes the report of a cluster, or of all, to where the person chooses; null when they closed the dialog. */
 export async function exportReport(
   parts: ReportExportParts,
   clusters: readonly Cluster[],
@@ -54,7 +54,10 @@ export async function exportReport(
   const made = await Promise.all(read.map((cluster) => reportOf(parts, cluster, { language, periodMs, untilMs })));
   const whole = made.map(({ report }) => report);
   const reports = isAnonymous ? withNamesReplaced(whole) : whole;
-  writeWhole(path, await written(parts.core, format, reports, isWhole));
+  const unread = clusters
+    .filter((cluster) => !read.includes(cluster))
+    .map((cluster, at) => (isAnonymous ? `cluster-${read.length + at + 1}` : cluster.name));
+  writeWhole(path, await written(parts.core, format, { reports, unread }, isWhole));
   await parts.reported.update((kept) => made.reduce((all, { reported }) => withReport(all, reported), kept));
   return { path };
 }
@@ -95,25 +98,25 @@ async function reportOf(
 function written(
   core: CoreParts,
   format: ReportFormat,
-  reports: readonly Report[],
+  { reports, unread }: { readonly reports: readonly Report[]; readonly unread: readonly string[] },
   isWhole: boolean,
 ): string | Promise<Uint8Array> {
   const [report] = reports;
   if (report === undefined) throw new Error("a report is of something");
   const catalogue = catalogues[report.language];
   const html = (isOnPaper: boolean): string =>
-    isWhole ? fleetAsHtml(reports, catalogue) : reportAsHtml(report, catalogue, isOnPaper);
+    isWhole ? fleetAsHtml(reports, catalogue, unread) : reportAsHtml(report, catalogue, isOnPaper);
   switch (format) {
     case "html":
       return html(false);
     case "pdf":
       return printerOf(core)(html(true));
     case "md":
-      return isWhole ? fleetAsMarkdown(reports, catalogue) : reportAsMarkdown(report, catalogue);
+      return isWhole ? fleetAsMarkdown(reports, catalogue, unread) : reportAsMarkdown(report, catalogue);
     case "csv":
-      return reportAsCsv(reports, catalogue);
+      return reportAsCsv(reports, catalogue, unread);
     case "json":
-      return isWhole ? fleetAsJson(reports) : reportAsJson(report);
+      return isWhole ? fleetAsJson(reports, unread) : reportAsJson(report);
   }
 }
 

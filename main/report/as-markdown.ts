@@ -5,10 +5,8 @@ import { frontOf, type Row } from "./front";
 
 /** The first page as Markdown, for a ticket, a wiki or a chat. */
 export function reportAsMarkdown(report: Report, catalogue: Catalogue): string {
-  const { period, answer, notes, incidents, between, others, changes, now, risks, decisions } = frontOf(
-    report,
-    catalogue,
-  );
+  const front = frontOf(report, catalogue);
+  const { period, answer, notes, incidents, between, others, changes, now, risks, decisions } = front;
   const head = (code: Code): string => `## ${text(catalogue[code] ?? "")}`;
   const row = ({ since, length, what, more }: Row): string =>
     [`- **${text(since)}**, ${text(length)}: ${text(what)}`, ...more.map((one) => `  - ${text(one)}`)].join("\n");
@@ -16,7 +14,7 @@ export function reportAsMarkdown(report: Report, catalogue: Catalogue): string {
     `# ${text(report.assessment.name)}`,
     text(period),
     `**${text(answer)}** ${text(now)}`,
-    ...notes.map(text),
+    ...[...front.caveats, ...notes].map(text),
     ...(incidents.length === 0 ? [] : [incidents.map(row).join("\n")]),
     ...(between.length === 0 ? [] : [head("report/between"), between.map(({ what }) => `- ${text(what)}`).join("\n")]),
     head("report/risks"),
@@ -27,6 +25,7 @@ export function reportAsMarkdown(report: Report, catalogue: Catalogue): string {
       : decisions.map(({ what, toDo }) => `- **${text(what)}** ${text(toDo)}`).join("\n"),
     ...(others.length === 0 ? [] : [head("report/others"), others.map(row).join("\n")]),
     ...(changes === null ? [] : [`## ${text(changes.title)}`, changes.lines.map((one) => `- ${text(one)}`).join("\n")]),
+    text(front.made),
   ].join("\n\n")}\n`;
 }
 

@@ -1,6 +1,6 @@
 import type { Level } from "../../contract/health";
-import { bySeverity } from "../../contract/level";
-import { isMostlyUnwatched } from "../../contract/period";
+import { bySeverity, levelOf } from "../../contract/level";
+import { isMostlyUnwatched, levelOfPeriod } from "../../contract/period";
 import type { Report } from "../../contract/report";
 import { say } from "../../contract/say";
 import { sentence, type Catalogue, type Code, type Fact } from "../../contract/sentence";
@@ -19,7 +19,7 @@ interface FleetFront {
   readonly rows: readonly { readonly report: Report; readonly front: Front }[];
 }
 
-function fleetFront(reports: readonly Report[], catalogue: Catalogue): FleetFront {
+function fleetFront(reports: readonly Report[], catalogue: Catalogue, unread: readonly string[]): FleetFront {
   const language = reports[0]?.language ?? "en";
   const tell = (code: Code, facts?: Readonly<Record<string, Fact>>): string =>
     say(catalogue, language, sentence(code, facts));
@@ -33,17 +33,25 @@ function fleetFront(reports: readonly Report[], catalogue: Catalogue): FleetFron
     hit.length === 0
       ? tell("report/fleet.none", { all: reports.length })
       : tell("report/fleet.some", { count: hit.length, all: reports.length, length: lengthOf(criticalMs, language) });
+  const untold = reports.filter(
+    ({ period }) => period.fearedMs > 0 || (levelOfPeriod(period) === "unknown" && !isMostlyUnwatched(period)),
+  ).length;
+  const doubts = [
+    ...(untold === 0 ? [] : [tell("report/fleet.untold", { count: untold })]),
+    ...(unwatched === 0 ? [] : [tell("report/fleet.unwatched", { count: unwatched })]),
+    ...(unread.length === 0 ? [] : [tell("report/fleet.unread", { names: unread.join(", ") })]),
+  ];
   return {
     title: tell("report/fleet"),
-    level: rows[0]?.front.level ?? "unknown",
-    answer: unwatched === 0 ? answer : `${answer} ${tell("report/fleet.unwatched", { count: unwatched })}`,
+    level: levelOf([...rows.map(({ front }) => front), ...unread.map(() => ({ level: "unknown" }) as const)]),
+    answer: [answer, ...doubts].join(" "),
     rows,
   };
 }
 
-/** Each cluster's own first page follows; its facts and evidence stand in a report of its own. */
-export function fleetAsHtml(reports: readonly Report[], catalogue: Catalogue): string {
-  const { title, level, answer, rows } = fleetFront(reports, catalogue);
+/** Each cluster's own first page follows; its facts and evidence stand in a report of its own. `unread` names those of which there is none. */
+export function fleetAsHtml(reports: readonly Report[], catalogue: Catalogue, unread: readonly string[]): string {
+  const { title, level, answer, rows } = fleetFront(reports, catalogue, unread);
   const lines = rows.map(
     ({ report, front }) =>
       `<tr><th>${marks[front.level]} ${escape(report.assessment.name)}</th><td>${escape(front.answer)}</td><td>${marks[report.levelNow]} ${escape(front.now)}</td></tr>`,
@@ -58,8 +66,8 @@ ${pages.join("\n")}`,
   );
 }
 
-export function fleetAsMarkdown(reports: readonly Report[], catalogue: Catalogue): string {
-  const { title, answer, rows } = fleetFront(reports, catalogue);
+export function fleetAsMarkdown(reports: readonly Report[], catalogue: Catalogue, unread: readonly string[]): string {
+  const { title, answer, rows } = fleetFront(reports, catalogue, unread);
   return [
     `# ${text(title)}\n\n**${text(answer)}**\n`,
     ...rows.map(({ report }) => reportAsMarkdown(report, catalogue)),
@@ -67,6 +75,6 @@ export function fleetAsMarkdown(reports: readonly Report[], catalogue: Catalogue
 }
 
 /** Each as it would stand alone, with its own digest. */
-export function fleetAsJson(reports: readonly Report[]): string {
-  return `{"reports":[${reports.map((one) => reportAsJson(one).trimEnd()).join(",")}]}\n`;
+export function fleetAsJson(reports: readonly Report[], unread: readonly string[]): string {
+  return `{"reports":[${reports.map((one) => reportAsJson(one).trimEnd()).join(",")}],"unread":${JSON.stringify(unread)}}\n`;
 }

@@ -1,4 +1,3 @@
-import { formatUnit } from "../../contract/format";
 import type { Level } from "../../contract/health";
 import { sentence } from "../../contract/sentence";
 import type { Front, Row } from "./front";
@@ -10,15 +9,7 @@ const mostRows = 8;
 
 /** The first page, for who reads nothing else: how it was, what happened and was done, how it is, what may come, what is to be decided. */
 export function frontAsHtml(page: Page, front: Front): string {
-  const { assessment, coverage, generatedAt, isStale, levelNow, operator, language } = page.report;
-  const when = formatUnit(generatedAt, "instant", language);
-  const seen = formatUnit(assessment.takenAt, "instant", language);
-  const age = formatUnit(generatedAt - assessment.takenAt, "duration", language);
-  const stale = isStale ? `<p class="missing">${page.said(sentence("report/stale", { age }))}</p>` : "";
-  const silent =
-    coverage.notObserved.length === 0
-      ? ""
-      : `<p class="missing">${page.said(sentence("report/not-observed", { nodes: coverage.notObserved.join(", ") }))}</p>`;
+  const { assessment, levelNow } = page.report;
   const verdict = (of: Level, said: string): string => `<p class="verdict ${of}"><span>${marks[of]}</span> ${said}</p>`;
   // A level that is only the worst of what could be told must not be read without what could not.
   const doubts = sentence("assess/unknowns", { count: assessment.unknowns });
@@ -29,7 +20,7 @@ ${paragraphs(front.notes)}${happened(page, "report/happened", front.incidents)}$
 <h2>${page.word("report/now")}</h2>${verdict(levelNow, page.word(`report/level.${levelNow}`))}${unknowns}
 <h2>${page.word("report/risks")}</h2><ul>${front.risks.map((one) => `<li>${escape(one)}</li>`).join("")}</ul>
 <h2>${page.word("report/decide")}</h2>${toDecide(page, front.decisions)}
-<p class="small">${page.said(sentence("report/made", { when, operator, seen, observed: coverage.observed, expected: coverage.expected }))}</p>${stale}${silent}</header>`;
+<p class="small">${escape(front.made)}</p>${front.caveats.map((one) => `<p class="missing">${escape(one)}</p>`).join("")}</header>`;
 }
 
 /** What else the time had, and what is other than before: the first of the facts. */

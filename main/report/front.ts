@@ -1,7 +1,6 @@
 import type { Level } from "../../contract/health";
 import { isMostlyUnwatched, levelOfPeriod, type Incident, type Period } from "../../contract/period";
 import type { Report } from "../../contract/report";
-import { say } from "../../contract/say";
 import type { Catalogue, Code } from "../../contract/sentence";
 import { orDash, wordsFor, type FrontWords } from "./front-words";
 import { decisionsIn, risksIn, type ToDo } from "./outlook";
@@ -23,11 +22,16 @@ export interface Front {
   /** What may come next. */
   readonly risks: readonly string[];
   readonly decisions: readonly ToDo[];
+  /** When, by whom and from which reading. */
+  readonly made: string;
+  /** Why what is said of now may not be so. */
+  readonly caveats: readonly string[];
 }
 
 export interface Row {
   readonly level: Level;
   readonly since: string;
+  readonly lengthMs: number;
   readonly length: string;
   readonly what: string;
   /** What followed, who took over, what people did. */
@@ -40,55 +44,20 @@ const mostGaps = 5;
 
 /** Pure. */
 export function frontOf(report: Report, catalogue: Catalogue): Front {
-  const { period, pastProblem, language } = report;
+  const { period } = report;
   const words = wordsFor(report, catalogue);
-  const { tell, at, length } = words;
-  const { incidents, levelMs, watchedMs, fromMs, untilMs } = period;
-  const level = levelOfPeriod(period);
-  const criticalMs = incidents.reduce((sum, one) => sum + one.criticalMs, 0);
-  const answers: Readonly<Record<Level, string>> = {
-    critical: tell("report/answer.critical", { count: incidents.length, length: length(criticalMs) }),
-    degraded: tell("report/answer.degraded", { length: length(levelMs.degraded) }),
-    watch: tell("report/answer.watch", { length: length(levelMs.watch) }),
-    unknown: tell(unknownAnswer(period)),
-    ok: tell("report/answer.ok"),
-  };
-  const unwatched = period.unwatched
-    .toSorted((one, other) => other.untilMs - other.fromMs - (one.untilMs - one.fromMs))
-    .slice(0, mostGaps);
+  const { tell, at } = words;
   return {
-    period: tell("report/period", { from: fromMs, until: untilMs }),
-    level,
-    answer: answers[level],
-    notes: [
-      ...(watchedMs === 0
-        ? []
-        : [
-            tell("report/watched", {
-              watched: share(watchedMs, untilMs - fromMs),
-              well: share(watchedMs - levelMs.critical - levelMs.unknown, watchedMs),
-            }),
-          ]),
-      ...recoveryTime(words, incidents),
-      ...(levelMs.unknown > 0 ? [tell("report/untold", { length: length(levelMs.unknown) })] : []),
-      ...(watchedMs === 0
-        ? []
-        : unwatched.map((one) => tell("report/unwatched", { from: one.fromMs, until: one.untilMs }))),
-      ...report.mutes.slice(0, mostMutes).map((one) =>
-        tell("report/muted", {
-          from: one.fromMs,
-          until: one.untilMs,
-          operator: one.operator,
-          reason: orDash(one.reason),
-        }),
-      ),
-      ...(pastProblem === null ? [] : [say(catalogue, language, pastProblem)]),
-    ],
-    incidents: incidents.map((one) => incidentRow(words, one)),
+    period: tell("report/period", { from: period.fromMs, until: period.untilMs }),
+    level: levelOfPeriod(period),
+    answer: answerOf(words, period),
+    notes: [...figuresOf(words, period), ...gapsOf(words, report)],
+    incidents: period.incidents.map((one) => incidentRow(words, one)),
     between: deedsIn(words, period.between),
     others: period.others.map((one) => ({
       level: one.finding.level,
       since: at(one.fromMs),
+      lengthMs: one.untilMs - one.fromMs,
       length: ended(words, one),
       what: words.finding(one.finding),
       more: one.times > 1 ? [tell("report/times", { count: one.times })] : [],
@@ -97,6 +66,67 @@ export function frontOf(report: Report, catalogue: Catalogue): Front {
     now: tell("report/now-is", { level: `report/level.${report.levelNow}` }),
     risks: risksIn(words, report),
     decisions: decisionsIn(words, report),
+    ...originOf(words, report),
+  };
+}
+
+function answerOf({ tell, length }: FrontWords, period: Period): string {
+  const { incidents, levelMs, fearedMs } = period;
+  const level = levelOfPeriod(period);
+  const criticalMs = incidents.reduce((sum, one) => sum + one.criticalMs, 0);
+  const feared = fearedMs > 0 ? [tell("report/answer.feared", { length: length(fearedMs) })] : [];
+  const answers: Readonly<Record<Level, readonly string[]>> = {
+    critical: [tell("report/answer.critical", { count: incidents.length, length: length(criticalMs) }), ...feared],
+    degraded: [
+      ...(fearedMs > 0 ? feared : [tell(isMostlyUnwatched(period) ? "report/answer.partly" : "report/answer.ok")]),
+      tell("report/answer.degraded", { length: length(levelMs.degraded) }),
+    ],
+    watch: [tell("report/answer.ok"), tell("report/answer.watch", { length: length(levelMs.watch) })],
+    unknown: [tell(unknownAnswer(period))],
+    ok: [tell("report/answer.ok")],
+  };
+  return answers[level].join(" ");
+}
+
+/** Availability and time to recovery. */
+function figuresOf(words: FrontWords, period: Period): readonly string[] {
+  const { incidents, levelMs, fearedMs, watchedMs, fromMs, untilMs } = period;
+  if (watchedMs === 0) return [];
+  const well = share(watchedMs - levelMs.critical - levelMs.unknown - fearedMs, watchedMs);
+  return [
+    words.tell("report/watched", { watched: share(watchedMs, untilMs - fromMs), well }),
+    ...recoveryTime(words, incidents),
+  ];
+}
+
+/** What the figures do not cover, and when nobody was to be called. */
+function gapsOf({ tell, said, length }: FrontWords, { period, mutes, pastProblem }: Report): readonly string[] {
+  const { levelMs, watchedMs, unwatched } = period;
+  const atMost = (most: number, lines: readonly string[]): readonly string[] =>
+    lines.length <= most ? lines : [...lines.slice(0, most), tell("report/more", { count: lines.length - most })];
+  const gaps = (watchedMs === 0 ? [] : unwatched)
+    .toSorted((one, other) => other.untilMs - other.fromMs - (one.untilMs - one.fromMs))
+    .map((one) => tell("report/unwatched", { from: one.fromMs, until: one.untilMs }));
+  const muted = mutes.map(({ fromMs, untilMs, operator, reason }) =>
+    tell("report/muted", { from: fromMs, until: untilMs, operator, reason: orDash(reason) }),
+  );
+  return [
+    ...(levelMs.unknown > 0 ? [tell("report/untold", { length: length(levelMs.unknown) })] : []),
+    ...atMost(mostGaps, gaps),
+    ...atMost(mostMutes, muted),
+    ...(pastProblem === null ? [] : [said(pastProblem)]),
+  ];
+}
+
+function originOf({ tell, at, length }: FrontWords, report: Report): Pick<Front, "made" | "caveats"> {
+  const { assessment, coverage, generatedAt, isStale, operator } = report;
+  const { observed, expected, notObserved } = coverage;
+  return {
+    made: tell("report/made", { when: at(generatedAt), operator, seen: at(assessment.takenAt), observed, expected }),
+    caveats: [
+      ...(isStale ? [tell("report/stale", { age: length(generatedAt - assessment.takenAt) })] : []),
+      ...(notObserved.length === 0 ? [] : [tell("report/not-observed", { nodes: notObserved.join(", ") })]),
+    ],
   };
 }
 
@@ -169,6 +199,7 @@ function incidentRow(words: FrontWords, incident: Incident): Row {
   return {
     level: "critical",
     since: at(incident.fromMs),
+    lengthMs: incident.untilMs - incident.fromMs,
     length: ended(words, incident),
     what: cause === null ? tell("report/level.critical") : finding(cause),
     more: [

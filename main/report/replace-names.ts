@@ -77,11 +77,31 @@ function namesOf(reports: readonly Report[]): ReadonlyMap<string, string> {
       .flatMap(({ member, before }) => [member, before?.member]),
   );
   add("former-host", ({ runs }) => runs.flatMap(({ steps }) => steps.map(({ step }) => step.node)));
-  add("hostname", ({ cluster }) => cluster.nodes.map(({ login }) => login.host));
+  add("hostname", (report) => loginsIn(report).map(({ host }) => host));
   // Of `db1.prod.example.com` what others of its hosts have too.
-  add("domain", ({ cluster }) => cluster.nodes.map(({ login }) => /^[^.]+\.(.+\..+)$/.exec(login.host)?.[1]));
+  add("domain", (report) => loginsIn(report).map(({ host }) => /^[^.]+\.(.+\..+)$/.exec(host)?.[1]));
   add("cluster", ({ cluster }) => [cluster.name]);
-  add("operator", ({ operator, runs, mutes }) => [operator, ...[...runs, ...mutes].map((one) => one.operator)]);
-  add("account", ({ cluster }) => cluster.nodes.map(({ login }) => login.user));
+  add("former-cluster", ({ runs }) => runs.map(({ clusterName }) => clusterName));
+  add("operator", ({ operator, runs, mutes }) => [
+    operator,
+    ...[...runs, ...runs.flatMap(({ acts }) => acts), ...mutes].map((one) => one.operator),
+  ]);
+  add("account", (report) => loginsIn(report).map(({ user }) => user));
   return replaced;
+}
+
+/** As they were given, and as ssh_config made them for a run: `ops@bastion:22 > root@db1.example.com:22`. */
+function loginsIn({ cluster, runs }: Report): readonly { readonly host: string; readonly user?: string | undefined }[] {
+  const logins = cluster.nodes.map(({ login }) => login);
+  const hops = [
+    ...logins.flatMap(({ jump }) => jump?.split(",") ?? []),
+    ...runs.flatMap(({ steps }) => steps.flatMap(({ step }) => step.reachedAs.split(" > "))),
+  ];
+  return [
+    ...logins,
+    ...hops.map((hop) => {
+      const [, user, host = hop] = /^(?:(.*)@)?(.*?)(?::\d+)?$/.exec(hop.trim()) ?? [];
+      return { host, user };
+    }),
+  ];
 }

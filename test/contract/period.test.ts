@@ -20,3 +20,14 @@ describe("a week without an incident", () => {
     expect(levels).toEqual(["unknown", "unknown", "unknown", "ok", "ok"]);
   });
 });
+
+it("counts of an incident that began before the time only what lay in it, and keeps its beginning", () => {
+  const critical = {
+    fromMs: -dayMs,
+    untilMs: 60_000,
+    end: "over",
+    told: { kind: "level", level: "critical" },
+  } as const;
+  const { incidents } = periodOf({ ...weekWatchedFor(7), episodes: [critical] }, []);
+  expect(incidents).toMatchObject([{ fromMs: -dayMs, criticalMs: 60_000 }]);
+});

@@ -1,10 +1,12 @@
 import { expect, it } from "vitest";
 import type { Finding } from "../../contract/health";
+import type { Episode } from "../../contract/past";
 import type { PlanStep, RunRecord } from "../../contract/recovery";
 import type { Report } from "../../contract/report";
 import { say } from "../../contract/say";
 import { sentence } from "../../contract/sentence";
 import { catalogues } from "../../main/core/catalogue";
+import { postgresql } from "../../main/engine/postgresql";
 import { redisCluster } from "../../main/engine/redis-cluster";
 import { reportAsCsv } from "../../main/report/as-csv";
 import { reportAsHtml } from "../../main/report/as-html";
@@ -12,6 +14,7 @@ import { reportAsJson } from "../../main/report/as-json";
 import { reportAsMarkdown } from "../../main/report/as-markdown";
 import { fleetAsHtml, fleetAsJson, fleetAsMarkdown } from "../../main/report/fleet";
 import { buildReport, type ReportParts } from "../../main/report/build-report";
+import { withNamesReplaced } from "../../main/report/replace-names";
 import { assessCase } from "../engine/judged";
 
 function reportOf(name: string, given: Partial<ReportParts> = {}): Report {
@@ -87,26 +90,28 @@ it.each([
   [false, "ops@n1:22 (as configured: no connection was open)"],
   [null, "ops@n1:22"],
 ])("says that no connection was open only where that is recorded (%s)", (isConnected, said) => {
-  const step: PlanStep = {
-    title: sentence("etcd/defragment"),
-    node: "n1",
-    reachedAs: "ops@n1:22",
-    isConnected,
-    runsAs: "root",
-    shown: "true",
-    isRemembered: false,
-    deadlineMs: 1,
-    preconditions: [],
-    awaited: [],
-    postconditions: [],
-    changes: true,
-    takesBack: false,
-    withinMs: null,
-    undo: { kind: "needless", reason: sentence("etcd/defragment") },
-  };
+  const step = { ...defragment, isConnected };
   const html = reportAsHtml(reportOf("healthy", { runs: [runOf(step)] }), catalogues.en);
   expect(html).toContain(`<p class="small">n1 · ${said} · root</p>`);
 });
+
+const defragment: PlanStep = {
+  title: sentence("etcd/defragment"),
+  node: "n1",
+  reachedAs: "ops@n1:22",
+  isConnected: true,
+  runsAs: "root",
+  shown: "true",
+  isRemembered: false,
+  deadlineMs: 1,
+  preconditions: [],
+  awaited: [],
+  postconditions: [],
+  changes: true,
+  takesBack: false,
+  withinMs: null,
+  undo: { kind: "needless", reason: sentence("etcd/defragment") },
+};
 
 function runOf(step: PlanStep | null): RunRecord {
   return {
@@ -227,8 +232,9 @@ it("says the same in Markdown and as a table, where no host's word is markup or 
   expect(markdown).toContain("**1 incident: critical for 4 min in all.** Now: Healthy.");
   expect(markdown).not.toContain("<b>");
   const [mark, ...lines] = reportAsCsv([report], catalogues.en).split("\r\n");
-  expect(mark).toBe('\uFEFF"Cluster","Level","Since","How long","What","Details"');
-  expect(lines[0]).toMatch(/^"healthy","Critical","1970-01-01 00:10:00 UTC","for 4 min",/);
+  expect(mark).toBe('\uFEFF"Cluster","Level","Since","How long","Seconds","What","Details"');
+  expect(lines[0]).toMatch(/^"healthy","Critical","1970-01-01 00:10:00 UTC","for 4 min","240",/);
+  expect(lines).toContain('"healthy","Unknown","1970-01-01 01:03:00 UTC","for 7 min","420","Not watched",""');
 });
 
 it("says how long it took to recover, what may come next, what is to be decided, and when it was muted", () => {
@@ -248,12 +254,12 @@ it("says how long it took to recover, what may come next, what is to be decided,
 
 it("tells of several clusters in one answer, the worst first, each with a first page of its own", () => {
   const reports = [reportOf("healthy"), afterOutage()];
-  const html = fleetAsHtml(reports, catalogues.en);
+  const html = fleetAsHtml(reports, catalogues.en, []);
   expect(html).toContain("1 of 2 clusters had incidents: critical for 4 min in all. 1 was not watched");
   expect(html.match(/<h1>/g)).toHaveLength(3);
   expect(html.indexOf("1 incident: critical")).toBeLessThan(html.indexOf("this desktop did not watch"));
-  expect(fleetAsMarkdown(reports, catalogues.en)).toContain("# Report on all clusters");
-  expect((JSON.parse(fleetAsJson(reports)) as { reports: unknown[] }).reports).toHaveLength(2);
+  expect(fleetAsMarkdown(reports, catalogues.en, [])).toContain("# Report on all clusters");
+  expect((JSON.parse(fleetAsJson(reports, [])) as { reports: unknown[] }).reports).toHaveLength(2);
 });
 
 it("says what changed since the last report, and that nothing did", () => {
@@ -266,4 +272,40 @@ it("says what changed since the last report, and that nothing did", () => {
   const same = reportOf("healthy", { changes: { ...changes, joined: [] } });
   expect(reportAsMarkdown(same, catalogues.en)).toContain("- Nothing: the same members");
   expect(reportAsMarkdown(reportOf("healthy"), catalogues.en)).not.toContain("Changed since");
+});
+
+it("does not rule out an outage while the primary's host was lost, and does not count that time as available", () => {
+  const { level, findings } = postgresql.open((opened) => assessCase(opened, "primary-host-gone"));
+  const lost = { fromMs: 45 * minuteMs, untilMs: 60 * minuteMs, end: "lasts" } as const;
+  const whole = { fromMs: 0, untilMs: lost.untilMs };
+  const episodes: Episode[] = [
+    { fromMs: 0, untilMs: lost.fromMs, end: "over", told: { kind: "level", level: "ok" } },
+    { ...lost, told: { kind: "level", level } },
+    ...findings.map((finding): Episode => ({ ...lost, told: { kind: "finding", finding } })),
+  ];
+  const report = reportOf("healthy", {
+    past: { ...whole, watched: [whole], episodes, missingBeforeMs: null, problem: null },
+  });
+  const markdown = reportAsMarkdown(report, catalogues.en);
+  expect(markdown).toContain("**For 15 min an outage cannot be ruled out. Degraded for 15 min.**");
+  expect(markdown).toContain("free of outages for 75 % of");
+  expect(markdown).toMatch(/Whether \S+ accepts writes cannot be seen/);
+  expect(fleetAsMarkdown([report], catalogues.en, [])).toContain("In 1 an outage cannot be ruled out.");
+});
+
+it("names the clusters that a report on all leaves out, in every format", () => {
+  const reports = [afterOutage()];
+  for (const write of [fleetAsHtml, fleetAsMarkdown, reportAsCsv])
+    expect(write(reports, catalogues.en, ["billing"])).toContain("billing");
+  expect(JSON.parse(fleetAsJson(reports, ["billing"]))).toMatchObject({ unread: ["billing"] });
+});
+
+it("says in Markdown too that its readings are old", () => {
+  expect(reportAsMarkdown(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en)).toContain("out of date");
+});
+
+it("with names replaced has none that ssh_config gave to a run, of a host, a jump host or an account", () => {
+  const step = { ...defragment, reachedAs: "wanda@gate.example.com:22 > deploy@db7.example.org:2222" };
+  const shared = withNamesReplaced([reportOf("healthy", { runs: [{ ...runOf(step), clusterName: "payroll" }] })]);
+  expect(JSON.stringify(shared).match(/wanda|gate\b|deploy|db7|example|payroll/g)).toBeNull();
 });
