@@ -28,7 +28,7 @@ import { createByItself } from "./by-itself";
 import { catalogues } from "./catalogue";
 import { createCertificateDesk } from "./certificates";
 import { clusterAt } from "./cluster-desk";
-import { followLinks } from "./follow-links";
+import { followLinks, hastenOn } from "./follow-links";
 import { createHandlers } from "./handlers";
 import { createHostKeyDesk } from "./host-keys";
 import { muteAt } from "./mutes";
@@ -133,7 +133,7 @@ export function createCore(parts: CoreParts): Core {
     log: openAuditLog(at("certificates.log"), certificateRecordSchema),
     clusterAt: (place) => clusterAt(inventory.read(), place),
   });
-  const wire = createWire(passwords, certificates);
+  const wire = createWire(passwords, certificates, (node) => hastenOn(rows.values(), monitor, node));
   let proven: Promise<void> | undefined;
   const trust = createTrust({
     clock,

@@ -3,8 +3,10 @@ import type { Monitor } from "../monitor/monitor";
 import type { Runner } from "../recovery/runner";
 import type { LinkState } from "../ssh/access";
 
+type Rows = Iterable<Pick<ClusterSummary, "clusterId" | "nodes">>;
+
 interface LinkParts {
-  readonly fleet: () => Iterable<Pick<ClusterSummary, "clusterId" | "nodes">>;
+  readonly fleet: () => Rows;
   readonly monitor: Pick<Monitor, "hasten">;
   readonly runner: Pick<Runner, "hostIsBack">;
 }
@@ -16,15 +18,22 @@ export function followLinks({
   runner,
 }: LinkParts): (node: string, link: Pick<LinkState, "state">) => void {
   const lost = new Set<string>();
-  const clustersOn = (node: string): readonly string[] =>
-    [...fleet()].filter(({ nodes }) => nodes.includes(node)).map(({ clusterId }) => clusterId);
   return (node, { state }) => {
     if (state === "broken" && !lost.has(node)) {
       lost.add(node);
-      for (const clusterId of clustersOn(node)) monitor.hasten(clusterId);
+      hastenOn(fleet(), monitor, node);
     }
     if (state === "ready" && lost.delete(node))
       // The run stays in doubt then, with its button.
-      for (const clusterId of clustersOn(node)) runner.hostIsBack(clusterId).catch(console.error);
+      for (const clusterId of clustersOn(fleet(), node)) runner.hostIsBack(clusterId).catch(console.error);
   };
+}
+
+/** Has the clusters on a host read soon, however long their pause in a large fleet. */
+export function hastenOn(fleet: Rows, monitor: LinkParts["monitor"], node: string): void {
+  for (const clusterId of clustersOn(fleet, node)) monitor.hasten(clusterId);
+}
+
+function clustersOn(fleet: Rows, node: string): readonly string[] {
+  return [...fleet].filter(({ nodes }) => nodes.includes(node)).map(({ clusterId }) => clusterId);
 }

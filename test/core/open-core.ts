@@ -25,7 +25,7 @@ export interface OpenCore {
   close(): Promise<void>;
 }
 
-export function openCore(sshConfigPath: string): OpenCore {
+export function openCore(sshConfigPath: string, { watch = false } = {}): OpenCore {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-core-"));
   const reportPath = join(directory, "report.html");
   const core = createCore({
@@ -40,7 +40,7 @@ export function openCore(sshConfigPath: string): OpenCore {
     },
     sshConfigPath,
     interactive: false,
-    watch: false,
+    watch,
     mayRecover: true,
   });
   const events = new EventEmitter();

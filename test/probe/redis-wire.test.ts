@@ -121,6 +121,22 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     expect((JSON.parse(clients) as string).trim().split("\n")).toHaveLength(1);
   });
 
+  it("hears of a server's death without asking it", async () => {
+    const doomed = await startRedis(join(directory, "doomed"), await freePort(["127.0.0.1"]));
+    const hungUp: string[] = [];
+    const own = createWire(passwordsOf(), everyCertificate, (name) => hungUp.push(name));
+    try {
+      const login = { target: { kind: "tcp", host: "127.0.0.1", port: doomed.port }, user: "" } as const;
+      await own.call(node, { kind: "redis", login, command: ["PING"] }, 30_000);
+      expect(hungUp).toEqual([]);
+      process.kill(doomed.pid, "SIGKILL");
+      await expect.poll(() => hungUp, { timeout: 30_000 }).toEqual(["node"]);
+    } finally {
+      own.close();
+      await doomed.stop();
+    }
+  });
+
   it("reads INFO of this version", async () => {
     const info = parseInfo(await call(open.port, ["INFO"]));
     expect(info).toMatchObject({ mode: "standalone", port: open.port, processId: open.pid, keyCount: 1 });

@@ -6,6 +6,7 @@ import { addressOf, OutcomeUnknown, type PasswordSource } from "./service-login"
 import { presentedCertificate, speaksTls, throughTls, type KnownCertificates } from "./tls";
 import { createCqlWire } from "./cql";
 import { callHadoop } from "./hadoop";
+import { hearHangUps } from "./hang-ups";
 import { createHttpWire } from "./http";
 import { readBeans } from "./jmx";
 import { createKafkaWire } from "./kafka/wire";
@@ -29,8 +30,16 @@ export interface Wire {
 /** What only a few calls give, such as a recovery's, may be longer than a probe's. */
 const mostAnswerBytes = 16 << 20;
 
-/** One kept connection a service and login, where its protocol has such a thing; over TLS where the login has it. */
-export function createWire(passwords: PasswordSource, known: KnownCertificates): Wire {
+/**
+ * One kept connection a service and login, where its protocol has such a thing; over TLS where the login has it. `hungUp` hears of a node
+ * whose service has ended one.
+ */
+export function createWire(
+  passwords: PasswordSource,
+  known: KnownCertificates,
+  hungUp: (node: string) => void = () => undefined,
+): Wire {
+  const heard = hearHangUps(hungUp, () => performance.now());
   const postgres = createPostgresWire(passwords);
   const redis = createRedisWire(passwords);
   const kafka = createKafkaWire(passwords);
@@ -69,7 +78,7 @@ export function createWire(passwords: PasswordSource, known: KnownCertificates):
   return {
     call: async (access, call, deadlineMs, maxBytes = mostAnswerBytes, mayLeave = () => undefined) => {
       if (call.kind === "certificate") return JSON.stringify(await presentedCertificate(access, call.of, deadlineMs));
-      const sent = send(throughTls(access, call, known), call, deadlineMs, maxBytes, mayLeave);
+      const sent = send(throughTls(heard(access, call), call, known), call, deadlineMs, maxBytes, mayLeave);
       return mayWantTls(call) ? orTakesTls(access, call, deadlineMs, sent) : sent;
     },
     close: () => {
