@@ -126,6 +126,8 @@ export const requests = {
         mostLines: z.number().int().min(1).max(5000),
         /** Only of these members, and only what came after; left out: the last lines of all. */
         after: z.array(logCursorSchema).max(10_000).optional(),
+        /** With the last lines, those around this moment. */
+        atMs: z.number().optional(),
       })
       .strict(),
     logsSchema,

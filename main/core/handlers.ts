@@ -186,7 +186,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
       atMs !== undefined
         ? parts.past.evidence(clusterId, evidenceId, atMs)
         : Promise.resolve(redactAll(parts.monitor.evidence(clusterId, evidenceId))),
-    "logs:read": async ({ clusterId, mostLines, after }) => {
+    "logs:read": async ({ clusterId, ...wanted }) => {
       const cluster = clusterOf(clusterId);
       const engine = engines.find(({ id }) => id === cluster.engine);
       if (engine === undefined)
@@ -194,7 +194,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
       const { access, clock } = parts;
       const clockOffsetMs = (node: string): number | null => offsetOf(parts.monitor.latest(clusterId), node);
       const from = { access, siteOf, clockOffsetMs, nowMs: () => clock.nowMs() };
-      const logs = redactAll(await readLogs(from, engine, cluster.members, mostLines, after));
+      const logs = redactAll(await readLogs(from, engine, cluster.members, wanted));
       if (parts.core.watch) parts.past.noteLines(clusterId, logs.lines);
       return logs;
     },

@@ -10,29 +10,34 @@ export interface LogAnswer {
   readonly isFull: boolean;
 }
 
-export interface LogAsk {
+export interface LogAsk<T = LogAnswer> {
   readonly command: Command;
   readonly isRoot: boolean;
   /** Pure. */
-  readonly read: (stdout: string) => LogAnswer;
+  readonly read: (stdout: string) => T;
 }
 
 /** Bytes looked at, from the end, where more was written than this. */
 const mostBytes = 1 << 20;
 
-/**
- * Gives the file's number and size, where it began to read, and the lines: the last ones, or what came after a place in the file with that
- * number. One that was left for another meanwhile, as logrotate does, is read to its end first. Every process it starts ends by itself. What a
- * list names must be of the list's owner: root reads it, and would read anything for whoever writes the list.
- */
-const script = `file=$1
+/** Makes `file` of a path, or of what a list names after the word `$6`. */
+const naming = `file=$1
 if [ -n "$6" ]; then
   name=$(sed -n "s/^$6 //p" "$1" | head -n 1) && [ -n "$name" ] || exit
   case $name in /*) file=$name ;; *) file=\${1%/*}/$name ;; esac
-fi
-[ -f "$file" ] || { echo "$file: no such file" >&2; exit 1; }
+fi`;
+
+/** What a list names must be of the list's owner: root reads it, and would read anything for whoever writes the list. */
+const opening = `[ -f "$file" ] || { echo "$file: no such file" >&2; exit 1; }
 exec 3<"$file" || exit
-[ -z "$6" ] || [ "$(stat -L -c %u /proc/self/fd/3)" = "$(stat -c %u -- "$1")" ] || { echo "$file: not its owner's" >&2; exit 1; }
+[ -z "$6" ] || [ "$(stat -L -c %u /proc/self/fd/3)" = "$(stat -c %u -- "$1")" ] || { echo "$file: not its owner's" >&2; exit 1; }`;
+
+/**
+ * Gives the file's number and size, where it began to read, and the lines: the last ones, or what came after a place in the file with that
+ * number. One that was left for another meanwhile, as logrotate does, is read to its end first. Every process it starts ends by itself.
+ */
+const script = `${naming}
+${opening}
 old= at=$(stat -L -c %i:%s /proc/self/fd/3) || exit
 size=\${at#*:} from=$3
 if [ "$2" != "\${at%:*}" ] || [ "$from" -gt "$size" ]; then
@@ -53,30 +58,73 @@ echo "$at:$from"
  */
 export function asksFor(source: LogSource, lineCount: number, position: string | null): readonly LogAsk[] {
   const count = String(lineCount);
-  const asRoot = ({ command, read }: LogAsk): LogAsk => ({
-    command: { ...command, runAs: "root" },
-    isRoot: true,
-    read,
-  });
   if (source.kind === "journal") {
-    const after = position === null ? [] : [`--after-cursor=${position}`];
-    const unit = source.unit === "" ? ["-k"] : ["-u", source.unit];
-    const argv: Command["argv"] = [
-      ...(["journalctl", "--no-pager", "--quiet", "--show-cursor", "-o", "short-unix", "-n", count] as const),
-      ...after,
-      ...unit,
-    ];
-    const ask = { command: { argv }, isRoot: false, read: readJournal(lineCount) };
+    const ask = journalAsk(source, lineCount, position === null ? [] : [`--after-cursor=${position}`]);
     return [ask, asRoot(ask)];
   }
   const [, inode = "", offset = "0"] = /^(\d+):(\d+)$/.exec(position ?? "") ?? [];
-  const [path, word] = source.kind === "listed" ? [source.list, source.word] : [source.path, ""];
+  const [path, word] = namedBy(source);
   const argv: Command["argv"] = ["/bin/sh", "-c", script, "sh", path, inode, offset, String(mostBytes), count, word];
   const ask = { command: { argv }, isRoot: false, read: readFile(Number(offset), lineCount) };
   if (source.kind === "listed") return [ask, asRoot(ask)];
   const plain: Command = { argv: ["tail", "-n", count, "--", source.path], runAs: "root" };
   const end: LogAsk = { command: plain, isRoot: true, read: (text) => ({ text, position: null, isFull: true }) };
   return position === null ? [ask, asRoot(ask), end] : [ask, asRoot(ask)];
+}
+
+export function asRoot<T>({ command, read }: LogAsk<T>): LogAsk<T> {
+  return { command: { ...command, runAs: "root" }, isRoot: true, read };
+}
+
+type Journal = Extract<LogSource, { kind: "journal" }>;
+type File = Exclude<LogSource, Journal>;
+
+function namedBy(source: File): readonly [path: string, word: string] {
+  return source.kind === "listed" ? [source.list, source.word] : [source.path, ""];
+}
+
+function journalAsk({ unit }: Journal, lineCount: number, which: readonly string[]): LogAsk {
+  const form = ["--no-pager", "--quiet", "--show-cursor", "-o", "short-unix", "-n", String(lineCount)];
+  const argv: Command["argv"] = ["journalctl", ...form, ...which, ...(unit === "" ? ["-k"] : ["-u", unit])];
+  return { command: { argv }, isRoot: false, read: readJournal(lineCount) };
+}
+
+const aroundSeconds = 120;
+
+/** Pure. With both ends, because versions differ in whether they count lines from the first or from the last. */
+export function journalAround(source: Journal, lineCount: number, hostMs: number): LogAsk {
+  const at = Math.floor(hostMs / 1_000);
+  return journalAsk(source, lineCount, [`--since=@${at - aroundSeconds}`, `--until=@${at + aroundSeconds}`]);
+}
+
+/**
+ * Gives the size and a part of the file that was being written at the second `$2`: of those that were rotated to a name that ends in a number
+ * or a date, the first that was left after it. What is compressed is not read.
+ */
+const sliceScript = `${naming}
+old=$(find "\${file%/*}" -maxdepth 1 -type f -name "\${file##*/}[.-]*[0-9]" ! -name '*.bz2' ! -name '*.lz4' \\
+  -newermt "@$2" -printf '%T@ %p\\n' 2>/dev/null | sort -n | head -n 1)
+[ -z "$old" ] || file=\${old#* }
+${opening}
+[ -z "$old" ] || [ "$(stat -L -c %i /proc/self/fd/3)" = "$(stat -c %i -- "$file")" ] || exit
+stat -L -c %s /proc/self/fd/3 || exit
+tail -c "+$(($3 + 1))" <&3 | head -c "$4"`;
+
+/** Whole lines of a part of a file. */
+export interface Slice {
+  readonly sizeBytes: number;
+  readonly text: string;
+}
+
+/** Pure. */
+export function sliceOf(source: File, hostMs: number, from: number, bytes: number): LogAsk<Slice> {
+  const [path, word] = namedBy(source);
+  const numbers = [Math.floor(hostMs / 1_000), from, bytes].map(String);
+  const read = (stdout: string): Slice => {
+    const [size = "", ...lines] = stdout.split("\n").slice(0, -1);
+    return { sizeBytes: Number(size), text: lines.slice(from === 0 ? 0 : 1).join("\n") };
+  };
+  return { command: { argv: ["/bin/sh", "-c", sliceScript, "sh", path, ...numbers, "", word] }, isRoot: false, read };
 }
 
 // `-- cursor: s=0639…;i=4fc32;b=…;m=…;t=…;x=…` ends what journalctl gives where there was anything to give.

@@ -1,11 +1,14 @@
+import type { Takes } from "../../contract/channels";
 import { mostFollowedLines, type HostZone, type LogCursor, type LogLine, type Logs } from "../../contract/logs";
 import type { Member } from "../../contract/inventory";
 import { sentence, type Sentence } from "../../contract/sentence";
 import type { AnyEngine, EngineLogs, LogSource, SettingFields, Site } from "../engine/engine";
 import type { Access, NodeAccess } from "../ssh/access";
+import { problemOf, SshError } from "../ssh/ssh-error";
 import { explainLines, mergeLines } from "./explain-lines";
 import { readZone, zoneAsk } from "./host-zone";
-import { asksFor, type LogAnswer, type LogAsk } from "./log-asks";
+import { asksFor, asRoot, type LogAsk } from "./log-asks";
+import { readEarlier } from "./read-earlier";
 
 export interface ReadLogsParts {
   readonly access: Access;
@@ -41,8 +44,7 @@ export async function readLogs(
   asking: ReadLogsParts,
   engine: AnyEngine,
   members: readonly Member[],
-  mostLines: number,
-  after?: readonly LogCursor[],
+  { mostLines, after, atMs }: Omit<Takes<"logs:read">, "clusterId">,
 ): Promise<Logs> {
   const parts: Reading = {
     ...asking,
@@ -55,7 +57,10 @@ export async function readLogs(
     Promise.all(
       members.map(async (member) => {
         const site = parts.siteOf(opened, member);
-        if (after === undefined) return readEnd(parts, opened.logs, site);
+        if (after === undefined) {
+          const end = await readEnd(parts, opened.logs, site);
+          return atMs === undefined ? end : withEarlier(parts, opened.logs, site, end, atMs);
+        }
         const cursor = after.find((one) => one.member === site.member);
         return cursor === undefined ? null : readOn(parts, opened.logs, site, cursor);
       }),
@@ -68,7 +73,7 @@ export async function readLogs(
     lines: [
       ...mergeLines(
         given.map(({ lines }) => lines),
-        after === undefined ? mostLines : mostFollowedLines,
+        after === undefined && atMs === undefined ? mostLines : mostFollowedLines,
       ),
     ],
   };
@@ -112,6 +117,37 @@ async function readEnd(parts: Reading, logs: Logged, site: Site<SettingFields>):
       else last = read;
     }
   return empty ?? last;
+}
+
+/** With the lines around a moment that the end does not reach back to, from the same place and as the same account. */
+async function withEarlier(
+  parts: Reading,
+  logs: Logged,
+  site: Site<SettingFields>,
+  end: Read,
+  atMs: number,
+): Promise<Read> {
+  const { member, node, cursor, reason } = end.source;
+  const source = cursor === null || reason !== null ? undefined : logs?.sources(site)[cursor.source];
+  const firstAt = end.lines.length === 0 ? Infinity : (end.lines.find(({ at }) => at !== null)?.at ?? -Infinity);
+  if (logs === null || cursor === null || source === undefined || firstAt <= atMs) return end;
+  const origin = { member, node, kind: source.kind, clockOffsetMs: parts.clockOffsetMs(node), zone: cursor.zone };
+  const around = await readEarlier(
+    {
+      answerOf: async (ask) => {
+        const answer = await answerOf(parts.access.node(node), cursor.isRoot ? asRoot(ask) : ask, deadlineMs, true);
+        return "failure" in answer ? null : answer.value;
+      },
+      linesOf: (text) => explainLines(text, logs, origin),
+      lineCount: parts.lineCount,
+      clockOffsetMs: origin.clockOffsetMs ?? 0,
+    },
+    source,
+    atMs,
+  );
+  const earlier = around.filter(({ at }) => at !== null && at < firstAt);
+  const isJoined = earlier.length === 0 || around.some(({ at }) => at !== null && at >= firstAt);
+  return { ...end, lines: [...earlier, ...(isJoined ? end.lines : afterGap(end.lines))] };
 }
 
 /** sudo leaves a line in the host's own log each time. */
@@ -160,10 +196,10 @@ async function attempt(
   const told = { member, node, ask: link.state === "ready" ? access.shown(ask.command) : ask.command.argv.join(" ") };
   const cursor = { ...from, member, isRoot: ask.isRoot, readAt: parts.nowMs(), hungSince: null };
   if ("failure" in answer || logs === null) {
-    const { failure, problem } = "failure" in answer ? answer : { failure: "refused", problem: "" };
+    const { failure, why } = "failure" in answer ? answer : { failure: "refused", why: { failure: "" } };
     const hungSince = failure === "hangs" && link.state === "ready" ? link.since : null;
     const reason: Sentence =
-      hungSince === null ? sentence("logs/not-read", { member, problem }) : sentence("logs/hangs", { member });
+      hungSince === null ? sentence("logs/not-read", { ...why, member }) : sentence("logs/hangs", { member });
     const isAskedAgain = isFollowed || failure !== "refused";
     return {
       source: { ...told, reason, cursor: isAskedAgain ? { ...cursor, hungSince } : null },
@@ -172,15 +208,16 @@ async function attempt(
     };
   }
   const { kind } = source;
+  const { text, isFull } = answer.value;
   const zone = kind === "journal" || isFollowed ? from.zone : await parts.zoneOf(node);
   const origin = { member, node, kind, clockOffsetMs: parts.clockOffsetMs(node), zone, lastAt: from.lastAt };
-  const lines = explainLines(answer.text, logs, origin);
-  const position = answer.position ?? from.position;
+  const lines = explainLines(text, logs, origin);
+  const position = answer.value.position ?? from.position;
   const lastAt = lines.at(-1)?.at ?? from.lastAt;
   return {
     source: { ...told, reason: null, cursor: position === null ? null : { ...cursor, position, lastAt, zone } },
-    lines: isFollowed && answer.isFull ? afterGap(lines) : lines,
-    isFull: answer.isFull,
+    lines: isFollowed && isFull ? afterGap(lines) : lines,
+    isFull,
   };
 }
 
@@ -194,23 +231,29 @@ function afterGap(lines: readonly LogLine[]): readonly LogLine[] {
 interface Failure {
   /** `refused` is an answer; what hangs may still run on the node. */
   readonly failure: "refused" | "hangs" | "unreachable";
-  readonly problem: string;
+  /** `failure` is the host's own word, or a code that the other facts fill. */
+  readonly why: Sentence["facts"];
 }
 
 /** Of a log that is followed nothing new is an answer. */
-async function answerOf(
+async function answerOf<T>(
   access: NodeAccess,
-  ask: LogAsk,
+  ask: LogAsk<T>,
   deadlineMs: number,
   isFollowed: boolean,
-): Promise<LogAnswer | Failure> {
+): Promise<{ readonly value: T } | Failure> {
   try {
     const { stdout, stderr, ending } = await access.run(ask.command, { deadlineMs, maxBytes: mostBytes });
     const said = stderr.trim().split("\n").at(-1) ?? "";
-    if (ending.kind === "exited" && ending.code === 0 && (isFollowed || stdout !== "")) return ask.read(stdout);
+    if (ending.kind === "exited" && ending.code === 0 && (isFollowed || stdout !== ""))
+      return { value: ask.read(stdout) };
     const failure = ending.kind === "timed-out" ? "hangs" : ending.kind === "lost" ? "unreachable" : "refused";
-    return { failure, problem: said === "" ? `${ending.kind}, nothing written` : said };
+    return { failure, why: { failure: said === "" ? "logs/nothing-said" : said } };
   } catch (error) {
-    return { failure: "unreachable", problem: error instanceof Error ? error.message : String(error) };
+    const why =
+      error instanceof SshError
+        ? { ...error.sentence.facts, failure: error.sentence.code }
+        : { failure: problemOf(error) };
+    return { failure: "unreachable", why };
   }
 }

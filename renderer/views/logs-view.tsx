@@ -33,8 +33,7 @@ interface LogsViewProps {
 export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
   const { word, said } = useWords();
   const [isLive, setLive] = useState(true);
-  const mostLines = atMs === null ? 2_000 : 5_000;
-  const { logs, isReading, readAgain, readings } = useLogs(assessment.clusterId, isLive, mostLines);
+  const { logs, isReading, readAgain, readings } = useLogs(assessment.clusterId, isLive, atMs);
   const [filter, setFilter] = useState<LogFilter>({ member: null, text: "", onlyExplained: false });
   const field = useRef<HTMLInputElement>(null);
   useFilterKey(field);
@@ -92,7 +91,9 @@ export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
       {logs?.lines.some((line) => isHiddenFrame(line, filter)) === true && (
         <Text size="sm">{word("ui/log-frames-hidden")}</Text>
       )}
-      {logs !== null && shown.length === 0 && <Text>{word("ui/log-none")}</Text>}
+      {logs?.sources.some(({ reason }) => reason === null) === true && shown.length === 0 && (
+        <Text>{word("ui/log-none")}</Text>
+      )}
       {shown.length > 0 && <Lines key={JSON.stringify([readings, filter])} lines={shown} atMs={atMs} />}
     </Stack>
   );

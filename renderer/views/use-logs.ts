@@ -6,6 +6,7 @@ import { followed } from "./logs-model";
 
 /** Between an answer and the next question. */
 const againMs = 2_000;
+const mostLines = 2_000;
 
 export interface FollowedLogs {
   /** Null until they were read. */
@@ -16,8 +17,8 @@ export interface FollowedLogs {
   readonly readings: number;
 }
 
-/** The last lines of all members, and while `isLive` what they write from then on. Nothing is asked once the page is left. */
-export function useLogs(clusterId: string, isLive: boolean, mostLines: number): FollowedLogs {
+/** The last lines of all members and those around `atMs`, and while `isLive` what they write from then on. Nothing is asked once the page is left. */
+export function useLogs(clusterId: string, isLive: boolean, atMs: number | null): FollowedLogs {
   const [logs, setLogs] = useState<Logs | null>(null);
   const [isReading, setReading] = useState(true);
   /** Counts what a person asked for; the first reading is asked for by opening the page. */
@@ -25,7 +26,7 @@ export function useLogs(clusterId: string, isLive: boolean, mostLines: number): 
   const [readings, setReadings] = useState(0);
   useEffect(() => {
     let isGone = false;
-    void ask(request("logs:read", { clusterId, mostLines })).then((answer) => {
+    void ask(request("logs:read", { clusterId, mostLines, ...(atMs !== null && { atMs }) })).then((answer) => {
       if (isGone) return;
       if (answer !== null) {
         setLogs(answer);
@@ -36,7 +37,7 @@ export function useLogs(clusterId: string, isLive: boolean, mostLines: number): 
     return () => {
       isGone = true;
     };
-  }, [clusterId, mostLines, turn]);
+  }, [clusterId, atMs, turn]);
   useEffect(() => {
     if (!isLive || isReading || logs === null) return;
     let isGone = false;
@@ -51,7 +52,7 @@ export function useLogs(clusterId: string, isLive: boolean, mostLines: number): 
       isGone = true;
       clearTimeout(timer);
     };
-  }, [clusterId, isLive, isReading, logs, mostLines]);
+  }, [clusterId, isLive, isReading, logs]);
   return {
     logs,
     isReading,

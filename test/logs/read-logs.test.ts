@@ -1,14 +1,18 @@
 import { spawnSync } from "node:child_process";
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Member } from "../../contract/inventory";
 import type { LogCursor, Logs } from "../../contract/logs";
+import { say } from "../../contract/say";
+import { catalogues } from "../../main/core/catalogue";
 import { zookeeper } from "../../main/engine/zookeeper";
+import { momentOf, readZone, zoneAsk } from "../../main/logs/host-zone";
 import { readLogs } from "../../main/logs/read-logs";
 import { siteOf } from "../../main/monitor/gather";
 import type { Access, Ending, NodeAccess } from "../../main/ssh/access";
+import { SshError } from "../../main/ssh/ssh-error";
 import { fakeClock } from "../fake/fake-clock";
 
 /** As journalctl 252 answers: without a cursor the last messages, with one the first after it. */
@@ -35,7 +39,7 @@ function fakeHost(nowMs: () => number) {
         : { state: "ready", since: host.since, roundTripMs: 1, account: "ops", isRoot: true, certifiedUntil: null },
     shown: ({ argv }) => argv.join(" "),
     run: ({ argv: [program, ...argv], stdin = "" }) => {
-      if (host.isDown) return Promise.reject(new Error("down"));
+      if (host.isDown) return Promise.reject(new SshError("link-lost", "z1", { problem: "reset" }));
       host.commands += 1;
       if (program === "journalctl") {
         const told = { stdout: fakeJournal(host.journal, argv), stderr: "", droppedBytes: 0 };
@@ -59,8 +63,9 @@ describe("the logs of members", () => {
     appendFileSync(path, Array.from({ length: until - from }, (_, at) => `line ${from + at}\n`).join(""));
   const members = ["z1", "z2"].map((member) => ({ member, node: member, settings: { logFile: path } }));
   let { host, access } = fakeHost(clock.nowMs);
+  const asking = () => ({ access, siteOf, clockOffsetMs: () => null, nowMs: clock.nowMs });
   const readOf = (of: readonly Member[], mostLines: number, after?: readonly LogCursor[]): Promise<Logs> =>
-    readLogs({ access, siteOf, clockOffsetMs: () => null, nowMs: clock.nowMs }, zookeeper, of, mostLines, after);
+    readLogs(asking(), zookeeper, of, { mostLines, after: after && [...after] });
   const read = (mostLines: number, after?: readonly LogCursor[]): Promise<Logs> => readOf(members, mostLines, after);
   const cursorsOf = ({ sources }: Logs): readonly LogCursor[] => sources.flatMap(({ cursor }) => cursor ?? []);
   const reasonsOf = ({ sources }: Logs): readonly (string | undefined)[] => sources.map(({ reason }) => reason?.code);
@@ -126,12 +131,53 @@ describe("the logs of members", () => {
     host.isDown = true;
     const down = await read(10);
     expect(reasonsOf(down)).toEqual(["logs/not-read", "logs/not-read"]);
+    expect(say(catalogues.en, "en", down.sources[0]!.reason!)).toMatch(/^The log of z1 [^{]+ connection [^{]+reset/);
     clock.pass(60_000);
     expect((await read(10, cursorsOf(down))).sources).toEqual([]);
     Object.assign(host, { isDown: false, since: 2 });
     const back = await read(10, cursorsOf(down));
     expect(back.lines).toHaveLength(20);
     expect(reasonsOf(back)).toEqual([undefined, undefined]);
+  });
+
+  describe("of a past moment", () => {
+    // As `date` takes it there: without the zone that this process may have been given.
+    const { argv, stdin } = zoneAsk(clock.nowMs());
+    const zone = readZone(spawnSync("/bin/sh", argv.slice(1), { input: stdin, encoding: "utf8" }).stdout);
+    const wallOf = (second: number): string => new Date(Date.UTC(2026, 0, 5, 0, 0, second)).toISOString().slice(0, 19);
+    const timeOf = (second: number): number => momentOf(wallOf(second), zone) ?? Number.NaN;
+    /** A line a second, in the host's own time as log4j writes it. */
+    const timed = (from: number, until: number): string =>
+      Array.from({ length: until - from }, (_, at) => `${wallOf(from + at)},000 - INFO  second ${from + at}\n`).join(
+        "",
+      );
+    const around = async (second: number): Promise<string> => {
+      const { lines } = await readLogs(asking(), zookeeper, members.slice(0, 1), {
+        mostLines: 4,
+        atMs: timeOf(second),
+      });
+      return lines.map(({ text, explanation }) => explanation?.code ?? text.split(" ").at(-1)).join(" ");
+    };
+
+    it("are found far back in a file, with a gap before the newest", async () => {
+      writeFileSync(path, timed(0, 60_000));
+      expect(await around(12_345)).toMatch(/^12343 12344 12345 12346 logs\/gap .* 59999$/);
+      expect(await around(59_996)).toMatch(/^59994 59995 59996 59997 59998 59999$/);
+    });
+
+    it("are found in the file that was rotated away first after it", async () => {
+      for (const [ending, from] of [
+        [".2", 0],
+        [".1", 100],
+        ["", 200],
+      ] as const) {
+        writeFileSync(path + ending, timed(from, from + 100));
+        utimesSync(path + ending, timeOf(from + 99) / 1_000, timeOf(from + 99) / 1_000);
+      }
+      expect(await around(50)).toMatch(/^48 49 50 51 logs\/gap 296/);
+      expect(await around(150)).toMatch(/^148 149 150 151 logs\/gap 296/);
+      for (const ending of [".1", ".2"]) rmSync(path + ending);
+    });
   });
 
   it("of which only the end may be read are not followed", async () => {

@@ -24,7 +24,7 @@ export function Why({ clusterId, takeover }: WhyProps): ReactElement {
   const tell = useHappeningWords();
   const runs = Object.values(useStore((state) => state.runs)).filter((run) => run.clusterId === clusterId);
   const { fromMs, member, before, unwatchedFromMs } = takeover;
-  const read = useWithLogs(clusterId, (unwatchedFromMs ?? fromMs) - backMs, fromMs + writtenWithinMs);
+  const read = useWithLogs(clusterId, (unwatchedFromMs ?? fromMs) - backMs, fromMs);
   if (read === null) return <p className="dim">{word("ui/loading")}</p>;
   const { steps, noticed, isFromHere } = whyTakeover(takeover, read, runs);
   const gap = before?.gapMs ?? 0;
@@ -76,12 +76,12 @@ interface Read extends Pick<Past, "episodes"> {
 }
 
 /** The logs first: what is explained in them is kept with the past by being read. */
-function useWithLogs(clusterId: string, fromMs: number, untilMs: number): Read | null {
+function useWithLogs(clusterId: string, fromMs: number, atMs: number): Read | null {
   const [read, setRead] = useState<Read | null>(null);
   useEffect(() => {
     let isGone = false;
-    void request("logs:read", { clusterId, mostLines }).then(async (logs) => {
-      const past = await request("past:read", { clusterId, fromMs, untilMs });
+    void request("logs:read", { clusterId, mostLines, atMs }).then(async (logs) => {
+      const past = await request("past:read", { clusterId, fromMs, untilMs: atMs + writtenWithinMs });
       const unread = logs.ok ? logs.value.sources.flatMap(({ reason }) => reason ?? []) : [logs.sentence];
       if (isGone) return;
       setRead(
@@ -91,6 +91,6 @@ function useWithLogs(clusterId: string, fromMs: number, untilMs: number): Read |
     return () => {
       isGone = true;
     };
-  }, [clusterId, fromMs, untilMs]);
+  }, [clusterId, fromMs, atMs]);
   return read;
 }

@@ -1,0 +1,49 @@
+import type { LogLine } from "../../contract/logs";
+import type { LogSource } from "../engine/engine";
+import { journalAround, sliceOf, type LogAsk, type Slice } from "./log-asks";
+
+export interface EarlierParts {
+  /** Null where it gave no answer. */
+  readonly answerOf: <T>(ask: LogAsk<T>) => Promise<T | null>;
+  readonly linesOf: (text: string) => readonly LogLine[];
+  readonly lineCount: number;
+  /** How far the node's clock is ahead of the desktop's. */
+  readonly clockOffsetMs: number;
+}
+
+/** Enough to hold a line with a time, also after a stack trace. */
+const sampleBytes = 32 << 10;
+/** What is read on each side of the place that was found. */
+const aroundBytes = 128 << 10;
+
+/** The lines around a moment that the end of a log does not reach back to; none where they cannot be had. */
+export async function readEarlier(parts: EarlierParts, source: LogSource, atMs: number): Promise<readonly LogLine[]> {
+  const hostMs = atMs + parts.clockOffsetMs;
+  const text =
+    source.kind === "journal"
+      ? (await parts.answerOf(journalAround(source, parts.lineCount, hostMs)))?.text
+      : await halved(parts, atMs, (from, bytes) => parts.answerOf(sliceOf(source, hostMs, from, bytes)));
+  const lines = parts.linesOf(text ?? "");
+  const place = lines.findLastIndex(({ at }) => at !== null && at <= atMs);
+  const from = Math.max(0, place - Math.floor(parts.lineCount / 2));
+  return lines.slice(from, from + parts.lineCount);
+}
+
+/** Finds the place by halving, since only the engine knows how a line tells its time: a gigabyte takes sixteen short reads. */
+async function halved(
+  { linesOf }: EarlierParts,
+  atMs: number,
+  read: (from: number, bytes: number) => Promise<Slice | null>,
+): Promise<string | undefined> {
+  const whole = await read(0, 0);
+  if (whole === null) return undefined;
+  let [low, high] = [0, whole.sizeBytes];
+  while (high - low > aroundBytes / 2) {
+    const middle = Math.floor((low + high) / 2);
+    const sample = await read(middle, sampleBytes);
+    if (sample === null) return undefined;
+    const at = linesOf(sample.text).find((line) => line.at !== null)?.at ?? Infinity;
+    [low, high] = at <= atMs ? [middle, high] : [low, middle];
+  }
+  return (await read(Math.max(0, low - aroundBytes), 2 * aroundBytes))?.text;
+}
