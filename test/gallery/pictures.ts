@@ -25,6 +25,7 @@ const looks: readonly Look[] = (["en", "zh-CN"] as const).flatMap((language) =>
 const down = "postgresql/primary-killed";
 const well = "postgresql/healthy";
 const partly = "postgresql/one-node-unreachable";
+const lost = "postgresql/primary-host-gone";
 const offline = "kafka/last-copy-killed";
 const failover = { action: "postgresql/failover", target: "pg-2" };
 
@@ -78,12 +79,14 @@ const everyLook: readonly Picture[] = looks.flatMap((look) => {
       }),
     ),
     of("partly-read", partly, { kind: "cluster", clusterId: partly, page: "overview" }),
+    of("host-lost", lost, { kind: "cluster", clusterId: lost, page: "overview" }),
+    of("fleet-host-lost", lost, fleet),
     of("settings", down, { kind: "settings" }),
     ...["pg-1", "s1", "r1"].map((node) => of(`host-${node}`, well, { kind: "host", node })),
     of("finder", down, fleet, {
       act: async (page) => {
         await page.keyboard.press("Control+k");
-        await page.getByRole("dialog").getByRole("textbox").fill("primary");
+        await page.getByRole("dialog").getByRole("textbox").fill("pg-1");
       },
     }),
     of("look-back", down, { kind: "cluster", clusterId: down, page: "overview", atMs: nowMs() - 180_000 }),

@@ -116,12 +116,13 @@ describe("the fleet", () => {
       { level: "ok", fromMs: 10, untilMs: 50 },
       { level: "degraded", fromMs: 50, untilMs: 60 },
       { level: "watch", fromMs: 60, untilMs: 70 },
-      { level: "critical", fromMs: 70, untilMs: 90 },
+      { level: "unknown", fromMs: 70, untilMs: 75 },
+      { level: "degraded", fromMs: 78, untilMs: 80 },
+      { level: "critical", fromMs: 80, untilMs: 90 },
     ] as const;
-    const found = troublesSince(fleet, { b: { whole: { fromMs: 0, untilMs: 90 }, spans } }, 20);
-    expect(found.map(({ span, isOver }) => [span.fromMs, isOver])).toEqual([
-      [70, false],
-      [50, true],
-    ]);
+    const endsWith = (now: ClusterSummary): readonly string[] =>
+      troublesSince([now], { b: { whole: { fromMs: 0, untilMs: 90 }, spans } }, 20).map(({ end }) => end);
+    expect(endsWith(cluster("b", "critical"))).toEqual(["lasts", "changed", "unseen", "over"]);
+    expect(endsWith(cluster("b", "unknown", { staleAfterMs: 0 }))[0]).toBe("unseen");
   });
 });

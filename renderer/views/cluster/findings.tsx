@@ -195,7 +195,7 @@ function Cost({ clusterId, act }: { readonly clusterId: string; readonly act: Wa
 
 function KnownCost({ assessment, act }: { readonly assessment: Assessment; readonly act: Wanted }): ReactElement {
   const lag = useLastLag(assessment, act, assessment.takenAt);
-  const lastTime = useLastTime(act.action);
+  const lastTime = useLastTime(assessment.clusterId, act.action);
   return (
     <>
       {[lag, lastTime].map(

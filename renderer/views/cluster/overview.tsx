@@ -56,7 +56,7 @@ function Known({ assessment }: { readonly assessment: Assessment }): ReactElemen
           <h2 style={{ marginBottom: 10 }}>{word(isCopied ? "ui/topology" : "ui/topology-roles")}</h2>
           <TopologyDrawing topology={topology} members={members} />
         </section>
-        <WhatIf tolerances={tolerances} ifGone={ifGone} />
+        <WhatIf clusterId={clusterId} tolerances={tolerances} ifGone={ifGone} />
       </div>
     </>
   );

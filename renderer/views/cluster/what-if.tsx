@@ -11,9 +11,10 @@ const mostNames = 4;
 
 /** What may still fail, in words: of each thing that would be lost, and what the end of each server would mean. */
 export const WhatIf = memo(function WhatIf({
+  clusterId,
   tolerances,
   ifGone,
-}: Pick<Assessment, "tolerances" | "ifGone">): ReactElement {
+}: Pick<Assessment, "clusterId" | "tolerances" | "ifGone">): ReactElement {
   const { word, said } = useWords();
   return (
     <section className="card pad">
@@ -34,7 +35,7 @@ export const WhatIf = memo(function WhatIf({
                     {notes.map((one) => said(one)).join(" ")}
                   </span>
                 )}
-                {action !== undefined && <LastTime action={action} />}
+                {action !== undefined && <LastTime clusterId={clusterId} action={action} />}
               </span>
             </li>
           ))}
@@ -48,8 +49,8 @@ export const WhatIf = memo(function WhatIf({
   );
 });
 
-function LastTime({ action }: { readonly action: string }): ReactElement | null {
-  const told = useLastTime(action);
+function LastTime({ clusterId, action }: { readonly clusterId: string; readonly action: string }): ReactElement | null {
+  const told = useLastTime(clusterId, action);
   return told === null ? null : <span className="dim small">{told}</span>;
 }
 

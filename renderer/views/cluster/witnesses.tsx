@@ -1,3 +1,4 @@
+import { IconChevronDown } from "@tabler/icons-react";
 import type { ReactElement } from "react";
 import type { WitnessTable } from "../../../contract/consistency";
 import type { Level } from "../../../contract/health";
@@ -37,7 +38,9 @@ function Question({ table }: { readonly table: WitnessTable }): ReactElement {
       <details open={table.verdict === "broken"}>
         <summary className="question">
           <LevelSign level={levels[table.verdict]} />
-          <span className="strong">{word(table.claim)}</span>
+          <span className="strong">
+            {word(table.claim)} <IconChevronDown size={12} className="dim" aria-hidden />
+          </span>
           <span className="cut" title={text}>
             {text}
           </span>

@@ -35,7 +35,7 @@ export function SinceLooked({ fleet }: { readonly fleet: readonly ClusterSummary
       </div>
       {troubles.length === 0 && <p className="dim">{word(isRead ? "ui/since-looked-nothing" : "ui/loading")}</p>}
       <ul className="events timed">
-        {troubles.slice(0, most).map(({ cluster, span, isOver }) => (
+        {troubles.slice(0, most).map(({ cluster, span, end }) => (
           <li key={`${cluster.clusterId} ${span.fromMs}`}>
             <button
               type="button"
@@ -54,7 +54,7 @@ export function SinceLooked({ fleet }: { readonly fleet: readonly ClusterSummary
               >
                 {cluster.name}
               </button>{" "}
-              {word(isOver ? "ui/was-level-for" : "ui/is-level", {
+              {word(`ui/since-looked.${end}`, {
                 level: `ui/level.${span.level}`,
                 age: briefAge(span.untilMs - span.fromMs, language),
               })}

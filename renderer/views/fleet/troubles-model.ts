@@ -5,7 +5,8 @@ import type { Day } from "../../state/days";
 export interface Trouble {
   readonly cluster: ClusterSummary;
   readonly span: LevelSpan;
-  readonly isOver: boolean;
+  /** `unseen`: nothing was read after it, or for a while. `changed`: another trouble took its place. */
+  readonly end: "over" | "changed" | "lasts" | "unseen";
 }
 
 const worth = ["critical", "degraded", "unknown"];
@@ -21,9 +22,15 @@ export function troublesSince(
       (days[cluster.clusterId]?.spans ?? []).map((span, at, all): Trouble => ({
         cluster,
         span,
-        isOver: at < all.length - 1,
+        end: endOf(span, all[at + 1], cluster),
       })),
     )
     .filter(({ span }) => span.untilMs > sinceMs && worth.includes(span.level))
     .sort((one, other) => other.span.fromMs - one.span.fromMs);
+}
+
+function endOf(span: LevelSpan, next: LevelSpan | undefined, now: ClusterSummary): Trouble["end"] {
+  if (next === undefined) return now.level === span.level && now.staleAfterMs > 0 ? "lasts" : "unseen";
+  if (next.fromMs > span.untilMs) return "unseen";
+  return worth.includes(next.level) ? "changed" : "over";
 }

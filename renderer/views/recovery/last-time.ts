@@ -2,11 +2,14 @@ import { formatUnit } from "../../../contract/format";
 import { useWords } from "../../i18n/words";
 import { useStore } from "../../state/store";
 
-/** How long a recovery took when it was last done on any cluster; null where it never was. */
-export function useLastTime(action: string): string | null {
+/** How long a recovery took when it was last done on this cluster, or else on another, which may be of any size; null where it never was. */
+export function useLastTime(clusterId: string, action: string): string | null {
   const { word, language } = useWords();
-  const runs = useStore((state) => state.runs);
-  const before = Object.values(runs).findLast((run) => run.action === action && run.state === "done");
+  const done = Object.values(useStore((state) => state.runs))
+    .filter((run) => run.action === action && run.state === "done")
+    .toSorted((one, other) => other.approvedAt - one.approvedAt);
+  const before = done.find((run) => run.clusterId === clusterId) ?? done[0];
   if (before?.endedAt == null) return null;
-  return word("ui/took-last-time", { took: formatUnit(before.endedAt - before.approvedAt, "duration", language) });
+  const took = formatUnit(before.endedAt - before.approvedAt, "duration", language);
+  return word("ui/took-last-time", { took, cluster: before.clusterName });
 }

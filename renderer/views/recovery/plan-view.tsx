@@ -82,7 +82,7 @@ function Meaning({ plan, assessment }: { readonly plan: Plan; readonly assessmen
   const { word, said } = useWords();
   const { effect } = useActWords();
   const lag = useLastLag(assessment, plan, plan.madeAt);
-  const lastTime = useLastTime(plan.action);
+  const lastTime = useLastTime(assessment.clusterId, plan.action);
   const isFinal = plan.steps.some(({ undo, changes }) => changes && undo.kind === "none");
   return (
     <section className="card pad">
