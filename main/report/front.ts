@@ -46,22 +46,21 @@ const mostGaps = 5;
 export function frontOf(report: Report, catalogue: Catalogue): Front {
   const { period } = report;
   const words = wordsFor(report, catalogue);
-  const { tell, at } = words;
+  const { tell } = words;
+  const found = period.others.map((one) => foundRow(words, one));
+  // What may have been an outage belongs on the first page.
+  const happened = [
+    ...period.incidents.map((one) => incidentRow(words, one)),
+    ...found.filter(({ level }) => level === "unknown"),
+  ];
   return {
     period: tell("report/period", { from: period.fromMs, until: period.untilMs }),
     level: levelOfPeriod(period),
     answer: answerOf(words, period),
     notes: [...figuresOf(words, period), ...gapsOf(words, report)],
-    incidents: period.incidents.map((one) => incidentRow(words, one)),
+    incidents: happened.toSorted((one, other) => one.since.localeCompare(other.since)),
     between: deedsIn(words, period.between),
-    others: period.others.map((one) => ({
-      level: one.finding.level,
-      since: at(one.fromMs),
-      lengthMs: one.untilMs - one.fromMs,
-      length: ended(words, one),
-      what: words.finding(one.finding),
-      more: one.times > 1 ? [tell("report/times", { count: one.times })] : [],
-    })),
+    others: found.filter(({ level }) => level !== "unknown"),
     changes: report.changes === null ? null : changesIn(words, report.changes),
     now: tell("report/now-is", { level: `report/level.${report.levelNow}` }),
     risks: risksIn(words, report),
@@ -207,6 +206,17 @@ function incidentRow(words: FrontWords, incident: Incident): Row {
       ...deedsIn(words, incident).map(({ what }) => what),
       ...(runs.length === 0 ? [tell("report/nothing-done")] : []),
     ],
+  };
+}
+
+function foundRow(words: FrontWords, one: Period["others"][number]): Row {
+  return {
+    level: one.finding.level,
+    since: words.at(one.fromMs),
+    lengthMs: one.untilMs - one.fromMs,
+    length: ended(words, one),
+    what: words.finding(one.finding),
+    more: one.times > 1 ? [words.tell("report/times", { count: one.times })] : [],
   };
 }
 

@@ -30,14 +30,19 @@ export function risksIn(words: FrontWords, { assessment, isStale, levelNow }: Re
   return [tell(levelNow === "critical" ? "report/risk-now" : "report/risk-none")];
 }
 
-/** Pure. What is found now and what answers it; and recoveries whose outcome nobody knows. */
-export function decisionsIn(words: FrontWords, { assessment, runs }: Report): readonly ToDo[] {
+/** Pure. What is found now and what answers it; and recoveries whose outcome nobody knows yet. */
+export function decisionsIn(words: FrontWords, { assessment, runs, isStale }: Report): readonly ToDo[] {
   const { tell, finding, act, remedy } = words;
   const { findings, recoveries } = assessment;
-  const inDoubt = runs
-    .filter(({ state }) => state === "in-doubt")
-    .map((run): ToDo => ({ what: act(run), toDo: tell("report/decide-doubt") }));
+  const open = runs
+    .filter(({ state, endedAt }) => state === "in-doubt" || endedAt === null)
+    .map((run): ToDo => ({
+      what: act(run),
+      toDo: tell(run.state === "in-doubt" ? "report/decide-doubt" : "report/decide-running"),
+    }));
   const found = worstFirst(findings).map((one): ToDo => {
+    // To start the old primary would be bad advice beside a failover, and on old readings.
+    if (isStale || open.length > 0) return { what: finding(one), toDo: "" };
     const possible = actsFor(one, findings, recoveries).find(
       ({ objections, target }) => objections.length === 0 && target !== null,
     );
@@ -47,7 +52,7 @@ export function decisionsIn(words: FrontWords, { assessment, runs }: Report): re
         : tell("report/decide-act", { act: act({ action: possible.action, target: possible.target }) });
     return { what: finding(one), toDo };
   });
-  const all = [...inDoubt, ...found];
+  const all = [...open, ...found];
   return all.length <= mostDecisions
     ? all
     : [...all.slice(0, mostDecisions), { what: "", toDo: tell("report/more", { count: all.length - mostDecisions }) }];

@@ -289,7 +289,7 @@ it("does not rule out an outage while the primary's host was lost, and does not 
   const markdown = reportAsMarkdown(report, catalogues.en);
   expect(markdown).toContain("**For 15 min an outage cannot be ruled out. Degraded for 15 min.**");
   expect(markdown).toContain("free of outages for 75 % of");
-  expect(markdown).toMatch(/Whether \S+ accepts writes cannot be seen/);
+  expect(reportAsHtml(report, catalogues.en)).toMatch(/What happened.*Whether p1 accepts writes.*<h2>Now/s);
   expect(fleetAsMarkdown([report], catalogues.en, [])).toContain("In 1 an outage cannot be ruled out.");
 });
 
@@ -308,4 +308,12 @@ it("with names replaced has none that ssh_config gave to a run, of a host, a jum
   const step = { ...defragment, reachedAs: "wanda@gate.example.com:22 > deploy@db7.example.org:2222" };
   const shared = withNamesReplaced([reportOf("healthy", { runs: [{ ...runOf(step), clusterName: "payroll" }] })]);
   expect(JSON.stringify(shared).match(/wanda|gate\b|deploy|db7|example|payroll/g)).toBeNull();
+});
+
+it("advises no recovery while one is running, nor on old readings", () => {
+  const assessment = { ...postgresql.open((opened) => assessCase(opened, "primary-killed")), staleAfterMs: 1_000 };
+  const running: RunRecord = { ...runOf(null), state: "running", endedAt: null };
+  const advises = (given: Partial<ReportParts>): boolean =>
+    reportAsMarkdown(reportOf("healthy", { assessment, ...given }), catalogues.en).includes("Possible now");
+  expect([{}, { runs: [running] }, { generatedAt: 90_000 }].map(advises)).toEqual([true, false, false]);
 });
