@@ -2,12 +2,12 @@ import type { IfGone } from "../../../contract/tolerance";
 import { sentence } from "../../../contract/sentence";
 import { unknownAmong } from "../shared/member-process";
 import { successionIfGone } from "../shared/succession";
+import { dataNodesAway } from "./away";
 import { storesOf } from "./fullness";
 import type { NameNodeView } from "./name-node";
 import {
   activeOf,
   controllerOf,
-  dataNodesAway,
   fileSystemOf,
   journalQuorum,
   journalsInSync,
@@ -41,7 +41,7 @@ function ofDataNodes(snapshot: HdfsSnapshot, view: NameNodeView, ended: Readonly
   const running = snapshot.dataNodes.filter(({ standing }) => standing.kind === "running").map(({ member }) => member);
   const [replicas, replication] = [fewestReplicas(snapshot, view), replicationOf(snapshot)];
   const endingWith = endingAmong(running, ended);
-  const away = new Set(dataNodesAway(snapshot));
+  const away = new Set(dataNodesAway(snapshot).all);
   const stores = new Map(storesOf(snapshot).flatMap((one) => (away.has(one.member) ? [] : [[one.member, one]])));
   // Those that end with it have no room to give, and their own blocks want some.
   const spareOf = (one: ReturnType<typeof storesOf>[number]): number =>

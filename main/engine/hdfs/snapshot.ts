@@ -291,26 +291,6 @@ export function unheard({ dataNodes }: HdfsSnapshot, one: NameNode, other: NameN
   return null;
 }
 
-const away = new WeakMap<HdfsSnapshot, readonly string[]>();
-
-/** DataNodes that are away, also those that the NameNode still waits for. One that was emptied first may be switched off. */
-export function dataNodesAway(snapshot: HdfsSnapshot): readonly string[] {
-  // Each DataNode that is offered a restart asks for it.
-  const found = away.get(snapshot) ?? findAway(snapshot);
-  away.set(snapshot, found);
-  return found;
-}
-
-function findAway(snapshot: HdfsSnapshot): readonly string[] {
-  const silent = (fileSystemOf(snapshot)?.dataNodes ?? []).filter(
-    ({ isDead, silentMs, state }) => (isDead || silentMs >= silentWatchMs) && state !== "Decommissioned",
-  );
-  const gone = snapshot.dataNodes.filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung");
-  return [
-    ...new Set([...silent.map((one) => dataNodeMember(snapshot, one) ?? one.name), ...gone.map((one) => one.member)]),
-  ];
-}
-
 /** The member behind a name as the NameNodes list DataNodes, else that name. */
 export function dataNodeMember({ byListedName }: HdfsSnapshot, { name }: ListedDataNode): string | null {
   return byListedName.get(name) ?? null;

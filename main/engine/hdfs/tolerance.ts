@@ -1,12 +1,11 @@
 import { sentence } from "../../../contract/sentence";
 import type { Tolerance } from "../../../contract/tolerance";
 import { unknownAmong } from "../shared/member-process";
+import { dataNodesAway } from "./away";
 import type { NameNodeView } from "./name-node";
 import {
   activeOf,
   controllerOf,
-  dataNodeMember,
-  dataNodesAway,
   fileSystemOf,
   journalQuorum,
   journalsInSync,
@@ -66,19 +65,13 @@ function dataNodes(snapshot: HdfsSnapshot): Tolerance {
   return counted("hdfs/tolerance.replicas", 1, isOpen ? null : has, evidence, { replication: replicationOf(snapshot) });
 }
 
-/** DataNodes that are gone, and whose replicas the NameNode counts as if they were there until it declares them dead. */
-function awayAndCounted(snapshot: HdfsSnapshot, view: NameNodeView): number {
-  const dead = view.dataNodes.filter(({ isDead }) => isDead).map((one) => dataNodeMember(snapshot, one) ?? one.name);
-  return dataNodesAway(snapshot).filter((one) => !dead.includes(one)).length;
-}
-
 /** Of the worst block that can still be read, of files that ask for as many replicas as the configuration; some may ask for fewer. */
 export function fewestReplicas(snapshot: HdfsSnapshot, view: NameNodeView): number {
   const { lastReplica, lowRedundancy, unreported } = view.blocks;
   const replication = replicationOf(snapshot);
   // At least two are left of each, or it would be among the last replicas.
   const fewest = lowRedundancy > 0 ? Math.min(2, replication) : replication;
-  return (lastReplica + unreported > 0 ? 1 : fewest) - awayAndCounted(snapshot, view);
+  return (lastReplica + unreported > 0 ? 1 : fewest) - dataNodesAway(snapshot).counted.length;
 }
 
 function counted(

@@ -3,6 +3,7 @@ import { conditionsOf, type OfMember } from "../../shared/conditions";
 import { addressIn } from "../../shared/hadoop/configuration";
 import { excludeFileChecks, readList, type ListRead, type OfListed } from "../../shared/hadoop/exclude-file";
 import { isUnknown, processChecks } from "../../shared/member-process";
+import { dataNodesAway } from "../away";
 import type { ListedDataNode } from "../name-node";
 import { strangeNameNodes } from "../not-found";
 import {
@@ -10,7 +11,6 @@ import {
   activeOf,
   controllerOf,
   daemonIn,
-  dataNodesAway,
   fileSystemOf,
   isEmptied,
   journalQuorum,
@@ -105,14 +105,14 @@ export const {
     const isWaiting = daemon?.kind === "journalnode" && kind === "starting";
     return isRunning || isWaiting ? null : sentence("hdfs/does-not-run", { member });
   },
-  /** Every block has all its replicas and no DataNode is away, so that one can be missed for a while. */
+  /** Every block has all its replicas, none of them on a DataNode that is away, so that one can be missed for a while. */
   blocksWhole: (now): Sentence | null => {
     const view = fileSystemOf(now);
     if (view === null) return sentence("hdfs/no-one-active");
     const { lowRedundancy, unreported } = view.blocks;
     const missing = view.blocks.missing + unreported;
     // For ten minutes and more the NameNode counts the replicas of one that is gone as if they were there.
-    const away = dataNodesAway(now);
+    const away = dataNodesAway(now).counted;
     return missing + lowRedundancy + away.length === 0
       ? null
       : sentence("hdfs/blocks-not-whole", { missing, lowRedundancy, away: away.length });
