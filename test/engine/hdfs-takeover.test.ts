@@ -91,3 +91,44 @@ it("with Kerberos fails over by the command line, says whose ticket it takes, an
   expect(warnings[0]).toEqual({ code: "hdfs/warning.ticket", facts: { account: "hdfs", node: "h2" } });
   expect(planned("").objections).toMatchObject([{ code: "hdfs/no-tool" }]);
 });
+
+describe("without automatic failover no standby is made active", () => {
+  const objections = ({ recoveries }: Assessment): readonly string[] | undefined =>
+    recoveries.find(({ action }) => action === "hdfs/make-active")?.objections.map(({ code }) => code);
+
+  it("beside a NameNode that hangs, and may wake as the active one", () => {
+    const byHand: Alter = (raw) =>
+      raw.replace('"State" : "active"', '"State" : "standby"').replace(/(failover.enabled\S*)true/, "$1false");
+    expect(objections(hdfs.open((opened) => assessCase(opened, "standby-hung", byHand)))).toEqual(["hdfs/may-wake"]);
+  });
+
+  it("beside a NameNode that is not watched", () => {
+    const alone = hdfs.open((opened) => {
+      const members = replay(opened, "both-standby").filter(({ site }) => site.member !== "h1:namenode");
+      return assessMembers(opened, "changed", members);
+    });
+    expect(objections(alone)).toEqual(["hdfs/not-all-seen"]);
+  });
+});
+
+describe("the DataNodes as witnesses of who is active", () => {
+  const said = ({ consistency }: Assessment): readonly unknown[] | undefined =>
+    consistency.witnesses[0]?.witnesses.flatMap(({ member, says }) =>
+      member === "h3:datanode" && says.state === "known" ? [says.value] : [],
+    );
+
+  it("name the one that answers them, and not one that was active when they last heard from it", () => {
+    expect(said(hdfs.open((opened) => assessCase(opened, "split-view")))).toEqual(["h2:namenode"]);
+  });
+
+  it("name the same one where they call it at a port of their own", () => {
+    const atServicePort = seen((raw, probe) => (probe === "dataNode" ? raw.replaceAll(":8020", ":8022") : raw));
+    expect(said(atServicePort)).toEqual(["h1:namenode"]);
+  });
+});
+
+it("cannot tell whether a standby takes over where its configuration is closed to the login", () => {
+  const { tolerances, ifGone } = seen((raw, probe) => (probe === "fencing" ? "closed\n" : raw));
+  expect(tolerances[0]).toMatchObject({ has: null, tolerates: null });
+  expect(ifGone.filter(({ level }) => level === "critical")).toEqual([]);
+});

@@ -4,7 +4,16 @@ import { sentence, type Sentence } from "../../../contract/sentence";
 import { factTable } from "../shared/fact-table";
 import { figureOf, known, none } from "../shared/figure-of";
 import { compareWitnesses } from "../shared/witnesses";
-import { activeAmong, activeOf, dataNodeMember, fileSystemOf, type DataNode, type HdfsSnapshot } from "./snapshot";
+import {
+  activeAmong,
+  activeOf,
+  dataNodeMember,
+  fileSystemOf,
+  isAt,
+  silentWatchMs,
+  type DataNode,
+  type HdfsSnapshot,
+} from "./snapshot";
 
 export function hdfsConsistency(snapshot: HdfsSnapshot): Consistency {
   const { nameNodes, journalNodes, dataNodes } = snapshot;
@@ -73,9 +82,10 @@ function lostFiles(snapshot: HdfsSnapshot): readonly FactTable[] {
 
 function activeSaidBy({ nameNodes }: HdfsSnapshot, { answer }: DataNode): ReturnType<typeof figureOf> {
   return figureOf(answer, "text", (view) => {
-    const active = view.nameNodes.filter(({ state }) => state === "active").map(({ address }) => address);
+    // Of one that no longer answers it keeps the last word for ever.
+    const active = view.nameNodes.filter(({ state, silentMs }) => state === "active" && silentMs < silentWatchMs);
     if (active.length === 0) return sentence("hdfs/knows-no-active");
-    return active.map((name) => nameNodes.find(({ site }) => site.settings.name === name)?.member ?? name).join(", ");
+    return active.map(({ address }) => nameNodes.find(({ site }) => isAt(site, address))?.member ?? address).join(", ");
   });
 }
 

@@ -1,6 +1,5 @@
 import type { IfGone } from "../../../contract/tolerance";
 import { sentence } from "../../../contract/sentence";
-import { unknownAmong } from "../shared/member-process";
 import { successionIfGone } from "../shared/succession";
 import { dataNodesAway } from "./away";
 import { storesOf } from "./fullness";
@@ -14,7 +13,7 @@ import {
   replicationOf,
   type HdfsSnapshot,
 } from "./snapshot";
-import { fewestReplicas, takesOver } from "./tolerance";
+import { fewestReplicas, mayMissHeir, takesOver } from "./tolerance";
 
 export function hdfsIfGone(snapshot: HdfsSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const active = activeOf(snapshot);
@@ -26,7 +25,7 @@ export function hdfsIfGone(snapshot: HdfsSnapshot, ended: ReadonlySet<string>): 
     heirs: snapshot.nameNodes
       .filter((one) => takesOver(snapshot, one) && !ended.has(one.member))
       .map(({ member }) => member),
-    mayMiss: unknownAmong([...snapshot.nameNodes, ...snapshot.controllers]).length > 0,
+    mayMiss: mayMissHeir(snapshot),
   });
   return [
     ...ofNameNodes,

@@ -1,16 +1,15 @@
 import type { DaemonKind } from "./settings";
-import { controllerOf, journalCount, silentWatchMs, type HdfsSnapshot } from "./snapshot";
+import { controllerOf, isAt, journalCount, silentWatchMs, type HdfsSnapshot } from "./snapshot";
 
 /** NameNodes that DataNodes report to and that are not in the inventory, by their addresses. */
 export function strangeNameNodes({ nameNodes, dataNodes }: HdfsSnapshot, isActive: boolean): readonly string[] {
   const told = dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodes : []));
-  const known = new Set(nameNodes.map(({ site }) => site.settings.name));
   const others = new Set(told.map(({ address }) => address));
   // As many as are known are the same ones, known by other names.
   if (others.size <= nameNodes.length) return [];
   return [...others].filter(
     (address) =>
-      !known.has(address) &&
+      !nameNodes.some(({ site }) => isAt(site, address)) &&
       (!isActive ||
         told.some((one) => one.address === address && one.state === "active" && one.silentMs < silentWatchMs)),
   );

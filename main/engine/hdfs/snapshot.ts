@@ -2,6 +2,7 @@ import { sentence, type Sentence } from "../../../contract/sentence";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import type { Keeper } from "../shared/keeper";
+import { addressIn } from "../shared/hadoop/configuration";
 import { daemonStanding, stateIn, type Daemon as AnyHadoopDaemon } from "../shared/hadoop/standing";
 import { keepsRestarting, type Liveness } from "../shared/process-liveness";
 import { toldByMost } from "../shared/told-by-most";
@@ -127,6 +128,11 @@ function daemonOf(read: Readings, all: readonly Readings[]): AnyDaemon {
   };
 }
 
+/** Whether the address by which a DataNode calls a NameNode is this one's; they may have a port of their own there (`servicerpc-address`). */
+export function isAt({ settings }: HdfsSite, address: string): boolean {
+  return addressIn(address, 0).host === addressIn(settings.name, 0).host;
+}
+
 /** DataNodes that a NameNode has answered since the look before, by their own count of seconds. */
 function receiversOf({ site, previous }: Readings, all: readonly Readings[]): readonly string[] {
   const sinceMs = previous?.liveness.evidence.takenAt;
@@ -136,7 +142,7 @@ function receiversOf({ site, previous }: Readings, all: readonly Readings[]): re
     const { takenAt } = dataNode.evidence;
     const wasAnswered = dataNode.value.nameNodes.some(
       // It counts whole seconds, so the answer may be one older.
-      ({ address, silentMs }) => address === site.settings.name && takenAt - silentMs - 1_000 > sinceMs,
+      ({ address, silentMs }) => isAt(site, address) && takenAt - silentMs - 1_000 > sinceMs,
     );
     return wasAnswered ? [other.member] : [];
   });
@@ -285,7 +291,7 @@ export function unheard({ dataNodes }: HdfsSnapshot, one: NameNode, other: NameN
   ] as const)
     for (const { node, answer } of dataNodes) {
       const told = node === by.node && answer.kind === "value" ? answer.value.nameNodes : [];
-      const silentMs = told.find(({ address }) => address === of.site.settings.name)?.silentMs ?? 0;
+      const silentMs = told.find(({ address }) => isAt(of.site, address))?.silentMs ?? 0;
       if (silentMs >= silentWatchMs) return { by: by.member, of: of.member, silentMs };
     }
   return null;

@@ -26,8 +26,14 @@ function nameNodes(snapshot: HdfsSnapshot): Tolerance {
   const evidence = snapshot.nameNodes.flatMap(({ answer, fencing }) => [answer.evidence.id, fencing.evidence.id]);
   const active = activeOf(snapshot);
   const has = active === null ? 0 : 1 + snapshot.nameNodes.filter((one) => takesOver(snapshot, one)).length;
-  const isUnread = unknownAmong([...snapshot.nameNodes, ...snapshot.controllers]).length > 0;
-  return counted("hdfs/tolerance.nameNodes", 1, isUnread ? null : has, evidence);
+  return counted("hdfs/tolerance.nameNodes", 1, mayMissHeir(snapshot) ? null : has, evidence);
+}
+
+/** Something was not read that would tell whether a NameNode takes over. */
+export function mayMissHeir({ nameNodes: all, controllers }: HdfsSnapshot): boolean {
+  const isPartlyRead = ({ standing, fencing, readiness }: NameNode): boolean =>
+    standing.kind === "standby" && [fencing, readiness].some((one) => one !== null && one.kind !== "value");
+  return unknownAmong([...all, ...controllers]).length > 0 || all.some(isPartlyRead);
 }
 
 /** By itself: it is ready, its failover controller runs, and the other one can be fenced. */

@@ -54,11 +54,7 @@ export const forceActive: RecoveryAction<HdfsSnapshot> = {
     const reason =
       checks.noneActive(snapshot) ??
       (isAutomatic(snapshot) === true ? checks.uncontrolled(snapshot) : sentence("hdfs/not-automatic"));
-    if (reason !== null) return [reason];
-    // Nobody fences one that hangs, and it may wake as the active one.
-    return snapshot.nameNodes
-      .filter(({ standing }) => standing.kind === "hung")
-      .map(({ member }) => sentence("hdfs/not-all-seen", { members: member }));
+    return reason === null ? [] : [reason];
   },
   targets: (snapshot) => makeActive.targets(snapshot),
 
