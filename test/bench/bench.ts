@@ -10,12 +10,13 @@ import { benchStart } from "./start";
 import { benchSweep } from "./sweep";
 import { benchWatch } from "./watch";
 import { benchWindow } from "./window";
+import { benchYarn } from "./yarn";
 
 /**
- * `npm run bench [-- --hosts N] [-- --quick] [-- --soak N] [-- --window] [-- --kafka] [-- --cassandra] [-- --hdfs]`: how fast a fleet is swept and what a PostgreSQL cycle
+ * `npm run bench [-- --hosts N] [-- --quick] [-- --soak N] [-- --window] [-- --kafka] [-- --cassandra] [-- --hdfs] [-- --yarn]`: how fast a fleet is swept and what a PostgreSQL cycle
  * costs, peers beside it in the same run; what a connection takes, and what stays behind after many of them; what the window costs, and what a
- * large Kafka cluster, ring of Cassandra or HDFS costs to judge. With --soak it measures connections alone, with --window the window, with --kafka,
- * --cassandra and --hdfs those. --kafka-cycle reads a real Kafka of the lab.
+ * large Kafka cluster, ring of Cassandra, HDFS or YARN costs to judge. With --soak it measures connections alone, with --window the window, with --kafka,
+ * --cassandra, --hdfs and --yarn those. --kafka-cycle reads a real Kafka of the lab.
  * --start measures the start of the app. `--watch HOSTS --minutes N` watches a fleet, and runs only when it is named.
  * As root it goes into a network of its own first, so that one SSH server can answer on a hundred loopback addresses and on no other.
  */
@@ -38,6 +39,7 @@ async function bench(): Promise<void> {
   if (process.argv.includes("--kafka-cycle")) return benchKafkaCycle(isQuick ? 10 : 30);
   if (process.argv.includes("--cassandra")) return benchCassandra(isQuick ? 3 : 15);
   if (process.argv.includes("--hdfs")) return benchHdfs(isQuick ? 3 : 15);
+  if (process.argv.includes("--yarn")) return benchYarn(isQuick ? 3 : 15);
   await benchSweep(hosts, isQuick ? 9 : 25);
   await benchCycle(isQuick ? 10 : 30);
   await benchSoak(isQuick ? 50 : 500);
@@ -46,6 +48,7 @@ async function bench(): Promise<void> {
   await benchKafka(isQuick ? 2 : 9);
   await benchCassandra(isQuick ? 3 : 15);
   await benchHdfs(isQuick ? 3 : 15);
+  await benchYarn(isQuick ? 3 : 15);
 }
 
 function numberAfter(word: string): number {

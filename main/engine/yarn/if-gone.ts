@@ -23,14 +23,17 @@ function ofNodeManagers(snapshot: YarnSnapshot, ended: ReadonlySet<string>): rea
   const running = (listedIn(snapshot) ?? [])
     .filter(({ state }) => state === "RUNNING")
     .map((one) => ({ ...one, member: nodeManagerOf(snapshot, one)?.member ?? null }));
-  return running.flatMap(({ member, containers }): readonly IfGone[] => {
+  const staying = running.filter(({ member }) => member === null || !ended.has(member));
+  const sum = (all: typeof running, name: "availableMb" | "usedMb"): number =>
+    all.reduce((total, one) => total + one[name], 0);
+  const [stayingRoomMb, endedMb] = [sum(staying, "availableMb"), sum(running, "usedMb") - sum(staying, "usedMb")];
+  return running.flatMap(({ member, containers, availableMb, usedMb }): readonly IfGone[] => {
     if (member === null) return [];
-    const isEnding = (one: string | null): boolean => one === member || (one !== null && ended.has(one));
-    const left = running.filter((one) => !isEnding(one.member));
-    if (left.length === 0) return [{ member, level: "critical", outcome: sentence("yarn/gone.nothing-runs") }];
+    const isFurther = !ended.has(member);
+    if (staying.length === (isFurther ? 1 : 0))
+      return [{ member, level: "critical", outcome: sentence("yarn/gone.nothing-runs") }];
     if (containers === 0) return [{ member, level: "ok", outcome: sentence("yarn/gone.idle") }];
-    const roomMb = left.reduce((sum, { availableMb }) => sum + availableMb, 0);
-    const neededMb = running.reduce((sum, one) => sum + (isEnding(one.member) ? one.usedMb : 0), 0);
+    const [roomMb, neededMb] = isFurther ? [stayingRoomMb - availableMb, endedMb + usedMb] : [stayingRoomMb, endedMb];
     return [
       roomMb >= neededMb
         ? { member, level: "ok", outcome: sentence("yarn/gone.started-again", { containers }) }

@@ -40,6 +40,10 @@ export interface YarnSnapshot {
   readonly daemons: readonly AnyDaemon[];
   readonly resourceManagers: readonly ResourceManager[];
   readonly nodeManagers: readonly NodeManager[];
+  /** A large cluster has thousands, and each is looked up by many rules. */
+  readonly byMember: ReadonlyMap<string, AnyDaemon>;
+  /** NodeManagers by their names, and by their hosts. */
+  readonly byListedName: ReadonlyMap<string, NodeManager>;
 }
 
 type Readings = MemberReadings<typeof yarnSettings, YarnProbes>;
@@ -48,7 +52,20 @@ export function snapshotYarn(members: readonly Readings[]): YarnSnapshot {
   const daemons = members.flatMap(daemonOf);
   const of = <K extends DaemonKind>(kind: K): readonly Extract<AnyDaemon, { kind: K }>[] =>
     daemons.filter((one): one is Extract<AnyDaemon, { kind: K }> => one.kind === kind);
-  return { daemons, resourceManagers: of("resourcemanager"), nodeManagers: of("nodemanager") };
+  const nodeManagers = of("nodemanager");
+  return {
+    daemons,
+    resourceManagers: of("resourcemanager"),
+    nodeManagers,
+    byMember: new Map(daemons.map((one) => [one.member, one])),
+    // Of several on one host the first stands for it.
+    byListedName: new Map(
+      nodeManagers.toReversed().flatMap((one) => {
+        const { name } = one.site.settings;
+        return [name, addressIn(name, 0).host].map((key) => [key, one] as const);
+      }),
+    ),
+  };
 }
 
 function daemonOf(read: Readings): readonly AnyDaemon[] {
@@ -97,8 +114,8 @@ function daemonOf(read: Readings): readonly AnyDaemon[] {
   return nodeManager && follows ? [{ ...daemon, kind: "nodemanager", answer: nodeManager, follows }] : [];
 }
 
-export function daemonIn({ daemons }: YarnSnapshot, member: string): AnyDaemon | null {
-  return daemons.find((one) => one.member === member) ?? null;
+export function daemonIn({ byMember }: YarnSnapshot, member: string): AnyDaemon | null {
+  return byMember.get(member) ?? null;
 }
 
 export function resourceManagerIn({ resourceManagers }: YarnSnapshot, member: string): ResourceManager | null {
@@ -136,15 +153,37 @@ export function heirsIn({ resourceManagers }: YarnSnapshot): readonly ResourceMa
   return resourceManagers.filter((one) => one.standing.kind === "standby" && hasZooKeeper(one) === true);
 }
 
+interface Listing {
+  readonly all: readonly ListedNodeManager[] | null;
+  readonly byMember: ReadonlyMap<string | undefined, ListedNodeManager>;
+}
+
+const listings = new WeakMap<YarnSnapshot, Listing>();
+const byName = new Intl.Collator("en", { numeric: true });
+
+/** Made once: it is asked for each NodeManager. */
+function listingOf(snapshot: YarnSnapshot): Listing {
+  const known = listings.get(snapshot);
+  if (known !== undefined) return known;
+  const all = findListed(snapshot);
+  const byMember = new Map((all ?? []).toReversed().map((one) => [nodeManagerOf(snapshot, one)?.member, one]));
+  listings.set(snapshot, { all, byMember });
+  return { all, byMember };
+}
+
 /** Every NodeManager that the one active ResourceManager knows of, gone ones included; null where those were not read. */
 export function listedIn(snapshot: YarnSnapshot): readonly ListedNodeManager[] | null {
+  return listingOf(snapshot).all;
+}
+
+function findListed(snapshot: YarnSnapshot): readonly ListedNodeManager[] | null {
   const [active, view] = [activeOf(snapshot), clusterOf(snapshot)];
   if (active === null || view === null || active.gone.kind !== "value") return null;
   // One whose port changes with each start is left behind as lost, and listed anew.
-  const isBack = ({ host }: ListedNodeManager): boolean => view.nodeManagers.some((one) => one.host === host);
-  const known = [...view.nodeManagers, ...active.gone.value.filter((one) => !isBack(one))];
+  const back = new Set(view.nodeManagers.map(({ host }) => host));
+  const known = [...view.nodeManagers, ...active.gone.value.filter(({ host }) => !back.has(host))];
   const all = [...known, ...emptiedBefore(snapshot, active, known)];
-  return all.toSorted((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
+  return all.toSorted((one, other) => byName.compare(one.name, other.name));
 }
 
 /** A ResourceManager that took over has never heard of those that had been emptied before; its file names them. */
@@ -169,14 +208,13 @@ function emptiedBefore(
 }
 
 /** The member behind a NodeManager that is listed. */
-export function nodeManagerOf({ nodeManagers }: YarnSnapshot, { name, host }: ListedNodeManager): NodeManager | null {
-  const isNamed = nodeManagers.find(({ site }) => site.settings.name === name);
-  return isNamed ?? nodeManagers.find(({ site }) => addressIn(site.settings.name, 0).host === host) ?? null;
+export function nodeManagerOf({ byListedName }: YarnSnapshot, { name, host }: ListedNodeManager): NodeManager | null {
+  return byListedName.get(name) ?? byListedName.get(host) ?? null;
 }
 
 /** A NodeManager as the one active ResourceManager lists it. */
 export function listedAs(snapshot: YarnSnapshot, member: string): ListedNodeManager | null {
-  return (listedIn(snapshot) ?? []).find((one) => nodeManagerOf(snapshot, one)?.member === member) ?? null;
+  return listingOf(snapshot).byMember.get(member) ?? null;
 }
 
 /** ResourceManagers that the configuration names and that are not in the inventory. */

@@ -75,8 +75,8 @@ export function objectionsTo(snapshot: YarnSnapshot): readonly Sentence[] {
 }
 
 function whyNotEmptied(snapshot: YarnSnapshot, target: ListedNodeManager): readonly Sentence[] {
-  const others = listed(snapshot).filter((one) => one !== target && one.state === "RUNNING");
-  return others.length === 0 ? [sentence("yarn/nowhere-else")] : [];
+  const isOneLeft = listed(snapshot).some((one) => one !== target && one.state === "RUNNING");
+  return isOneLeft ? [] : [sentence("yarn/nowhere-else")];
 }
 
 /** One that was emptied has ended itself, and is started again. */
