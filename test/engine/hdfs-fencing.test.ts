@@ -59,7 +59,11 @@ const unlisted = (from: string | RegExp, to: string) =>
 
 it("counts on no takeover by sshfence alone where the other host does not list its key", () => {
   const { findings, tolerances } = unlisted("\nshell(/bin/true)", "");
-  expect(findings).toMatchObject([{ code: "hdfs/FencingKeyNotListed", level: "degraded" }]);
+  expect(findings).toMatchObject([
+    { code: "hdfs/FencingKeyNotListed", level: "degraded" },
+    // The other way round the key is listed.
+    { code: "hdfs/FencingNeedsHost", level: "watch" },
+  ]);
   expect(tolerances[0]?.tolerates).toBe(0);
 });
 

@@ -26,8 +26,29 @@ describe("fencing", () => {
   });
 
   it("by sshfence alone lets nobody take over where its key is gone", () => {
-    expect(withMethods("sshfence")).toEqual([1]);
+    expect(withMethods("sshfence")).toEqual(["hdfs/FencingNeedsHost", 1]);
     expect(withMethods("sshfence", keyGone)).toEqual(["hdfs/FencingKeyMissing", 0]);
+  });
+});
+
+describe("the stop of the active NameNode's whole host", () => {
+  const ends = ({ ifGone, ifHostGone }: Assessment): readonly (string | undefined)[] =>
+    [ifGone, ifHostGone].map((all) => all.find(({ member }) => member === "h1:namenode")?.outcome.code);
+
+  it("is followed by nobody where sshfence is the only method, though the end of its process is", () => {
+    expect(ends(seen((raw) => raw))).toEqual(["hdfs/gone.heir", "hdfs/gone.heir"]);
+    expect(ends(seen((raw) => raw.replace("\nshell(/bin/true)", "")))).toEqual([
+      "hdfs/gone.heir",
+      "hdfs/gone.no-fencing",
+    ]);
+  });
+
+  it("is followed by nobody where it takes the quorum of ZooKeeper with it", () => {
+    const out = "This ZooKeeper instance is not currently serving requests";
+    expect(ends(seen((raw, probe) => (probe === "serves2" ? out : raw)))).toEqual([
+      "hdfs/gone.heir",
+      "hdfs/gone.no-election",
+    ]);
   });
 });
 

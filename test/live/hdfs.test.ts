@@ -628,27 +628,32 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
       expect(outcome(await console.recover("hdfs/leave-safe-mode", `${old}:namenode`))).toBe("done");
   });
 
+  const configuration = "/etc/hadoop/conf/hdfs-site.xml";
+  /** What many clusters have: the one method that Hadoop's guide names first. */
+  async function fenceBySshAlone(host: string): Promise<void> {
+    await lab.run(
+      host,
+      `sed -i.kept '/^shell(/d; s/sshfence$/sshfence<\\/value><\\/property>/' ${configuration}; systemctl restart hadoop-hdfs-zkfc`,
+    );
+    mend.push(() => console.change(`${host}:namenode`, {}));
+    mend.push(() => lab.run(host, `mv ${configuration}.kept ${configuration}`));
+  }
+
   it("live: hdfs / fencing-cannot-work: is named while all is well; then nobody takes over from a NameNode that dies, until its button starts it", async () => {
     const old = await wellActive();
     const taker = otherThan(old);
-    // What many clusters have: the one method that Hadoop's guide names first, and hosts with modern keys alone.
-    const configuration = "/etc/hadoop/conf/hdfs-site.xml";
-    await lab.run(
-      taker,
-      `sed -i.kept '/^shell(/d; s/sshfence$/sshfence<\\/value><\\/property>/' ${configuration}; systemctl restart hadoop-hdfs-zkfc`,
-    );
+    mend.push(() => lab.run(taker, "systemctl restart hadoop-hdfs-zkfc"));
+    await fenceBySshAlone(taker);
     await lab.run(
       old,
       "mv /etc/ssh/sshd_config.d/fencing.conf /etc/ssh/ssh_host_ecdsa_key* /root/; systemctl restart ssh",
     );
-    mend.push(() => console.change(`${taker}:namenode`, {}));
     mend.push(() =>
       lab.run(
         old,
         "mv /root/fencing.conf /etc/ssh/sshd_config.d/; mv /root/ssh_host_ecdsa_key* /etc/ssh/; systemctl restart ssh",
       ),
     );
-    mend.push(() => lab.run(taker, `mv ${configuration}.kept ${configuration}; systemctl restart hadoop-hdfs-zkfc`));
     await console.change(`${taker}:namenode`, {});
     const seen = await console.until(only("degraded hdfs/FencingCannotWork"));
     expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
@@ -808,6 +813,24 @@ echo $(($(wc -l </run/fed) * 32768)) $(runuser -u hdfs -- hdfs dfs -stat %b /at-
     expect(offered(seen).filter((one) => one.includes(`${old}:`))).toEqual([]);
     await mendAll(mend);
     expect(inRole(await console.until(isWell, 180_000), "standby")).toEqual([`${old}:namenode`]);
+  });
+
+  // Its failover controller keeps the one method: a restart would hand the role over in the midst of the next scenario, which needs no fencing.
+  it("live: hdfs / take-over: with sshfence alone nobody takes over after a power cut, as is told before; a person does, and the old one comes back as the standby", async () => {
+    const old = await wellActive();
+    const taker = otherThan(old);
+    await fenceBySshAlone(taker);
+    await console.change(`${taker}:namenode`, {});
+    await console.until(only("watch hdfs/FencingNeedsHost"));
+    await lab.faults.switchOff(old);
+    mend.push(() => lab.faults.switchOn(old));
+    const seen = await console.until((now) => offered(now).includes(`take-over ${taker}:namenode`), 180_000);
+    expect(verdict(seen).filter((said) => said.startsWith("critical"))).toEqual(["critical hdfs/NobodyTookOver"]);
+    await recordCase("host-lost", "The only fencing method is sshfence, and the active NameNode's host lost power.");
+    expect(outcome(await console.recover("hdfs/take-over", `${taker}:namenode`))).toBe("done");
+    await mendAll(mend.splice(-1));
+    const back = await console.until(only("watch hdfs/FencingNeedsHost"), 180_000);
+    expect([active(back), inRole(back, "standby")]).toEqual([taker, [`${old}:namenode`]]);
   });
 
   // Last: until it has fetched the older edits, two minutes later, a NameNode that starts may find no good copy of one.

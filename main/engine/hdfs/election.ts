@@ -1,8 +1,9 @@
 import { sentence } from "../../../contract/sentence";
 import { parseJsonObject } from "../../probe/parse/json";
-import { NotThere, ParseError, type Probes, type Reading } from "../../probe/probe";
+import { NotThere, ParseError, type Probes, type Reading, type Readings } from "../../probe/probe";
 import { decodeFields } from "../../probe/parse/protobuf";
 import { addressIn, listOf } from "../shared/hadoop/configuration";
+import type { Liveness } from "../shared/process-liveness";
 import type { HdfsSite } from "./settings";
 
 /** A server of ZooKeeper as the host of a failover controller meets it. */
@@ -13,6 +14,8 @@ export interface ElectionServer {
   readonly answer: Reading<unknown>;
   /** The id of the NameNode whose controller holds the lock; empty where none does. */
   readonly lock: Reading<unknown>;
+  /** The id of the one that was active last, which whoever wins the lock has to fence; empty where there is none. */
+  readonly lastActive: Reading<unknown>;
 }
 
 /** A server without power keeps every look waiting for so long. */
@@ -20,15 +23,25 @@ const deadlineMs = 2_000;
 
 /** Asked from the controller's own host, so that they meet what it meets. `srvr` is the one word that needs no permission. */
 export function electionProbes({ settings }: HdfsSite): Probes {
-  const path = `${settings.electionPath}/${settings.nameservice}/ActiveStandbyElectorLock`;
+  const parent = `${settings.electionPath}/${settings.nameservice}`;
   const probes = listOf(settings.zooKeepers).flatMap((name, at) => {
     const to = { service: "ZooKeeper", target: { kind: "tcp", ...addressIn(name, settings.zooKeeperPort) } } as const;
+    const named = (znode: string): Probes[string] => ({
+      ask: { kind: "znode", ...to, path: `${parent}/${znode}` },
+      parse: parseLock,
+      deadlineMs,
+    });
     return Object.entries<Probes[string]>({
       [`serves${at}`]: { ask: { kind: "words", ...to, word: "srvr" }, parse: parseServes, deadlineMs, everyMs: 5_000 },
-      [`lock${at}`]: { ask: { kind: "znode", ...to, path }, parse: parseLock, deadlineMs, everyMs: 10_000 },
+      [`lock${at}`]: { ...named("ActiveStandbyElectorLock"), everyMs: 10_000 },
+      [`lastActive${at}`]: { ...named("ActiveBreadCrumb"), asked: "for-recoveries", isNeeded: isStopped },
     });
   });
   return Object.fromEntries(probes);
+}
+
+function isStopped({ liveness }: Readings<Probes>): boolean {
+  return liveness?.kind === "value" && (liveness.value as Liveness).kind === "not-running";
 }
 
 export function electionServers(
@@ -36,8 +49,8 @@ export function electionServers(
   readings: Readonly<Record<string, Reading<unknown>>>,
 ): readonly ElectionServer[] {
   return listOf(settings.zooKeepers).flatMap((name, at) => {
-    const [answer, lock] = [readings[`serves${at}`], readings[`lock${at}`]];
-    return answer === undefined || lock === undefined ? [] : [{ name, state: stateOf(answer), answer, lock }];
+    const [answer, lock, lastActive] = ["serves", "lock", "lastActive"].map((probe) => readings[`${probe}${at}`]);
+    return answer && lock && lastActive ? [{ name, state: stateOf(answer), answer, lock, lastActive }] : [];
   });
 }
 

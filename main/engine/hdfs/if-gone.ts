@@ -1,5 +1,5 @@
 import type { IfGone } from "../../../contract/tolerance";
-import { sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/sentence";
 import { successionIfGone } from "../shared/succession";
 import { dataNodesAway } from "./away";
 import { storesOf } from "./fullness";
@@ -12,27 +12,43 @@ import {
   journalsInSync,
   replicationOf,
   type HdfsSnapshot,
+  type NameNode,
 } from "./snapshot";
+import { losesElectionWith, needsOthersHost } from "./takeover";
 import { fewestReplicas, mayMissHeir, takesOver } from "./tolerance";
 
 export function hdfsIfGone(snapshot: HdfsSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const active = activeOf(snapshot);
   const view = fileSystemOf(snapshot);
   if (active === null || view === null) return [];
-  const ofNameNodes = successionIfGone("hdfs", {
-    leader: active.member,
-    copies: snapshot.nameNodes.filter(({ standing }) => standing.kind === "standby").map(({ member }) => member),
-    heirs: snapshot.nameNodes
-      .filter((one) => takesOver(snapshot, one) && !ended.has(one.member))
-      .map(({ member }) => member),
-    mayMiss: mayMissHeir(snapshot),
-  });
+  const heirs = snapshot.nameNodes.filter((one) => takesOver(snapshot, one) && !ended.has(one.member));
+  // Only with its whole host is it among those that have ended.
+  const hindrances = heirs.map((heir) => (ended.has(active.member) ? hindranceOf(snapshot, heir, active) : null));
+  const unhindered = heirs.filter((_, at) => hindrances[at] === null);
+  const outcome = unhindered.length === 0 ? (hindrances[0] ?? null) : null;
+  const ofNameNodes = successionIfGone(
+    "hdfs",
+    {
+      leader: active.member,
+      copies: snapshot.nameNodes.filter(({ standing }) => standing.kind === "standby").map(({ member }) => member),
+      heirs: (outcome === null ? unhindered : heirs).map(({ member }) => member),
+      mayMiss: mayMissHeir(snapshot),
+    },
+    outcome && { level: "watch", outcome },
+  );
   return [
     ...ofNameNodes,
     ...ofControllers(snapshot, ofNameNodes),
     ...ofJournals(snapshot, ended),
     ...ofDataNodes(snapshot, view, ended),
   ];
+}
+
+/** What keeps one that would take over from a process from doing so when the whole host of that is gone. */
+function hindranceOf(snapshot: HdfsSnapshot, heir: NameNode, active: NameNode): Sentence | null {
+  const facts = { heir: heir.member };
+  if (losesElectionWith(snapshot, heir, active)) return sentence("hdfs/gone.no-election", facts);
+  return needsOthersHost(heir) ? sentence("hdfs/gone.no-fencing", facts) : null;
 }
 
 /** Its blocks get their replicas back only where a DataNode is left for each, with room. */

@@ -26,6 +26,7 @@ import { restartDaemon } from "./recovery/restart";
 import { restartDataNodes, rollingRestart } from "./recovery/rolling-restart";
 import { leaveSafeMode } from "./recovery/safe-mode";
 import { saveNamespace } from "./recovery/save-namespace";
+import { takeOver } from "./recovery/take-over";
 import { hdfsSettings } from "./settings";
 import { snapshotHdfs } from "./snapshot";
 import { hdfsIfGone } from "./if-gone";
@@ -54,6 +55,7 @@ export const hdfs = defineEngine({
     failover,
     makeActive,
     forceActive,
+    takeOver,
     leaveSafeMode,
     saveNamespace,
     rollEdits,

@@ -1,7 +1,8 @@
+import { addressIn } from "../shared/hadoop/configuration";
 import type { ElectionServer } from "./election";
 import { isKeyListed, whyNoSsh, worksWithoutSsh, type SshFault } from "./fencing";
 import { whyUnfit } from "./probes";
-import type { Controller, HdfsSnapshot, NameNode } from "./snapshot";
+import { controllerOf, type Controller, type HdfsSnapshot, type NameNode } from "./snapshot";
 
 /** A failover controller leaves the election while its NameNode is not well, and comes back to it within seconds. */
 const electedAfterMs = 30_000;
@@ -48,6 +49,23 @@ export function unfenced(
     return fault === null ? [] : [{ other, fault }];
   });
 }
+
+/** Its only way to fence is to log in to the other's host, so that it never takes over from one that is without power or network. */
+export function needsOthersHost({ fencing }: NameNode): boolean {
+  return fencing.kind === "value" && fencing.value.isAutomatic && !worksWithoutSsh(fencing.value);
+}
+
+/** Whether ZooKeeper, as the host of this one meets it, would be left without a majority by the end of the other's host. */
+export function losesElectionWith(snapshot: HdfsSnapshot, heir: NameNode, { node, site }: NameNode): boolean {
+  const servers = controllerOf(snapshot, heir)?.servers ?? [];
+  const hosts = [node, addressIn(site.settings.name, 0).host].map(shortName);
+  const isThere = ({ name }: ElectionServer): boolean => hosts.includes(shortName(addressIn(name, 0).host));
+  const left = servers.filter((one) => !isThere(one) && one.state !== "out" && one.state !== "unreached");
+  return servers.some(isThere) && left.length * 2 <= servers.length;
+}
+
+/** `n1` of `n1.example.org`; an address stays whole. */
+const shortName = (host: string): string => host.replace(/^([a-z][^.:]*)\..*/i, "$1");
 
 /** Whether failover controllers decide who is active; null where the configuration could not be read. */
 export function isAutomatic(snapshot: HdfsSnapshot): boolean | null {

@@ -1,12 +1,25 @@
 import type { FindingCode } from "../../../../contract/health";
 import { idleMethod, isKeyListed, usesSsh, worksWithoutSsh, type SshFault } from "../fencing";
+import { lostNameNode } from "../lost";
 import { whyUnfit } from "../probes";
 import { lagOf, whyNotReady, type NameNode } from "../snapshot";
-import { hasNoZooKeeper, unfenced, withoutQuorum } from "../takeover";
+import { hasNoZooKeeper, needsOthersHost, unfenced, withoutQuorum } from "../takeover";
 import { cluster, each, names, type Rule } from "./rules";
 
 /** Would a failover work now? One rule for each link of that chain. */
 export const takeoverRules: readonly Rule[] = [
+  {
+    code: "hdfs/NobodyTookOver",
+    level: "critical",
+    explains: ["hdfs/NoActiveNameNode"],
+    find: (snapshot) => {
+      const lost = lostNameNode(snapshot);
+      if (lost === null) return [];
+      const { nameNode, silentMs, witnesses } = lost;
+      const evidence = [...snapshot.nameNodes, ...witnesses.slice(0, 5)].map(({ answer }) => answer.evidence.id);
+      return [{ subject: cluster, facts: { member: nameNode.member, node: nameNode.node, silentMs }, evidence }];
+    },
+  },
   {
     code: "hdfs/ZooKeeperQuorumLost",
     level: "degraded",
@@ -50,6 +63,17 @@ export const takeoverRules: readonly Rule[] = [
               }) as const,
           );
       }),
+  },
+  {
+    code: "hdfs/FencingNeedsHost",
+    level: "watch",
+    find: (snapshot) => {
+      // Where it cannot work at all, that is told.
+      const bound = snapshot.nameNodes.filter((one) => needsOthersHost(one) && unfenced(snapshot, one).length === 0);
+      if (bound.length === 0) return [];
+      const evidence = bound.map(({ fencing }) => fencing.evidence.id);
+      return [{ subject: cluster, facts: { members: names(bound) }, evidence }];
+    },
   },
   {
     code: "hdfs/NoFencing",

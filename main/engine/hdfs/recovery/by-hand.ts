@@ -97,7 +97,7 @@ export function handOverByHand(from: NameNode, to: NameNode): readonly Step[] {
   ];
 }
 
-function toActive(nameNode: NameNode): Operation {
+export function toActive(nameNode: NameNode): Operation {
   const { member, node } = nameNode;
   return {
     title: sentence("hdfs/step.makeActive", { member }),

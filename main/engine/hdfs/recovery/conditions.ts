@@ -24,6 +24,7 @@ import {
 } from "../snapshot";
 import { hasNoZooKeeper } from "../takeover";
 import { balancerChecks } from "./balancer-checks";
+import { takeOverChecks } from "./take-over-checks";
 
 function stateTold(now: HdfsSnapshot, member: string, name: string): string | undefined {
   const answer = nameNodeIn(now, member)?.answer;
@@ -55,6 +56,7 @@ export const {
 } = conditionsOf<HdfsSnapshot>("hdfs")({
   ...processChecks("hdfs", daemonIn),
   ...balancerChecks,
+  ...takeOverChecks,
   /** It alone is active, and every other NameNode was read: one that is not seen may be active too. */
   active: (now, { member }: OfMember): Sentence | null => {
     const unseen = unseenAmong(now);
