@@ -5,6 +5,7 @@ import type { Engine, MemberReadings } from "../../main/engine/engine";
 import { yarnHealth } from "../../main/engine/yarn/health";
 import { yarnProbes, type YarnProbes } from "../../main/engine/yarn/probes";
 import { emptyNodeManager, returnNodeManager } from "../../main/engine/yarn/recovery/decommission";
+import { failover } from "../../main/engine/yarn/recovery/failover";
 import { restartDaemon } from "../../main/engine/yarn/recovery/restart";
 import {
   parseResourceManager,
@@ -22,7 +23,8 @@ import { casesRoot, replay } from "./case";
 type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
 
 const parts = { id: "yarn", settings: yarnSettings, probes: yarnProbes };
-const recorded = (): Members => replay(parts as unknown as Engine<typeof yarnSettings, YarnProbes, unknown>, "healthy");
+const recorded = (name = "healthy"): Members =>
+  replay(parts as unknown as Engine<typeof yarnSettings, YarnProbes, unknown>, name);
 
 interface Told {
   readonly resourceManager: ResourceManagerView;
@@ -203,4 +205,20 @@ it("takes a standby that was active before for none that starts, though it no lo
   // As a ResourceManager answered that had hung for a minute and gone on; its other beans are as before.
   const text = readFileSync(file, "utf8").replaceAll("name=RpcActivityForPort", "name=Gone");
   expect(parseResourceManager(text)).toMatchObject({ state: "standby", calls: null });
+});
+
+it("empties no NodeManager while the list would empty another with it", () => {
+  const objections = (names: readonly string[]) =>
+    emptyNodeManager.plan(snapshotYarn(told("excluded", () => names)), "y3:nodemanager").objections;
+  expect(objections([])).toEqual([]);
+  expect(objections(["y2"])).toEqual([{ code: "yarn/others-would-change", facts: { names: "y2" } }]);
+});
+
+it("warns that a failover ends the containers of a NodeManager that is being emptied", () => {
+  const warnings = (members: Members): readonly string[] => {
+    const snapshot = snapshotYarn(members);
+    return failover.plan(snapshot, failover.targets(snapshot)[0]?.target ?? "").warnings.map(({ code }) => code);
+  };
+  expect(warnings(recorded())).toEqual(["yarn/warning.clients-wait"]);
+  expect(warnings(recorded("emptying"))).toContain("yarn/warning.grace-ends");
 });

@@ -1,6 +1,7 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { editStep, type ListToEdit } from "../../shared/hadoop/exclude-file";
+import { whyOthersChange, type Worker } from "../../shared/hadoop/refresh";
 import { layout, nothingToDo } from "../../shared/member-process";
 import type { ListedDataNode } from "../name-node";
 import { strangeNameNodes } from "../not-found";
@@ -74,6 +75,15 @@ export const returnDataNode: RecoveryAction<HdfsSnapshot> = {
 const listed = (snapshot: HdfsSnapshot): readonly ListedDataNode[] => fileSystemOf(snapshot)?.dataNodes ?? [];
 const targetOf = (snapshot: HdfsSnapshot, one: ListedDataNode): string => dataNodeMember(snapshot, one) ?? one.name;
 
+export function workersOf(snapshot: HdfsSnapshot): readonly Worker[] {
+  return listed(snapshot).map((one) => ({
+    name: one.name,
+    ways: waysToName(one),
+    isServing: !one.isDead && one.state === "In Service",
+    isKeptOut: !one.isDead && one.state.startsWith("Decommission"),
+  }));
+}
+
 export function objectionsTo(snapshot: HdfsSnapshot): readonly Sentence[] {
   const { nameNodes } = snapshot;
   const active = activeOf(snapshot);
@@ -120,7 +130,8 @@ function planned(snapshot: HdfsSnapshot, target: string, way: Way): PlannedSteps
   ];
   return {
     steps,
-    warnings: [sentence("hdfs/warning.exclude-file", { files })],
+    warnings: [sentence("hdfs/warning.exclude-file", { files }), sentence("hdfs/warning.include-file")],
+    objections: whyOthersChange("hdfs", activeOf(snapshot)?.excluded ?? null, workersOf(snapshot), name),
     assumptions: layout("hdfs", nameNodes),
     // The first is the headline of the result.
     goal: steps.toReversed().flatMap(({ postconditions }) => postconditions),

@@ -5,8 +5,8 @@ import { refreshOf } from "../../shared/hadoop/refresh";
 import { layout, nothingToDo } from "../../shared/member-process";
 import { activeOf, fileSystemOf, replicationOf, type HdfsSnapshot } from "../snapshot";
 import { dfsAdmin } from "./admin";
-import { checks, holds, waysToName } from "./conditions";
-import { objectionsTo, whyNoPlace } from "./decommission";
+import { checks, holds } from "./conditions";
+import { objectionsTo, whyNoPlace, workersOf } from "./decommission";
 
 const turnedAwayMs = 10_000;
 
@@ -26,13 +26,7 @@ function planned(snapshot: HdfsSnapshot): PlannedSteps {
   const excluded = activeOf(snapshot)?.excluded ?? null;
   if (excluded === null) return nothingToDo;
   if (excluded.kind !== "value") return { ...nothingToDo, objections: [excluded.reason] };
-  const workers = (fileSystemOf(snapshot)?.dataNodes ?? []).map((one) => ({
-    name: one.name,
-    ways: waysToName(one),
-    isServing: !one.isDead && one.state === "In Service",
-    isKeptOut: !one.isDead && one.state.startsWith("Decommission"),
-  }));
-  const { leaving, returning, warnings } = refreshOf("hdfs", excluded.value, workers);
+  const { leaving, returning, warnings } = refreshOf("hdfs", excluded.value, workersOf(snapshot));
   const lists = nameNodes.map(({ member }) => ({ member, names: listText(excluded.value) }));
   const same = lists.map((one) => holds.listIs(one));
   const steps = nameNodes.map(({ member, node, site }): Step => ({

@@ -1,7 +1,8 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { Reading } from "../../../probe/probe";
 import type { HadoopEngine } from "./messages";
 
-interface Worker {
+export interface Worker {
   readonly name: string;
   /** All that a list may call it. */
   readonly ways: readonly string[];
@@ -39,4 +40,17 @@ export function refreshOf(engine: HadoopEngine, list: readonly string[], workers
       sentence(`${engine}/warning.include-file`),
     ],
   };
+}
+
+/** A master reads the whole file: what somebody wrote there earlier would take effect with the one worker that is meant. */
+export function whyOthersChange(
+  engine: HadoopEngine,
+  list: Reading<readonly string[]> | null,
+  workers: readonly Worker[],
+  meant: string,
+): readonly Sentence[] {
+  if (list?.kind !== "value") return [];
+  const { leaving, returning } = refreshOf(engine, list.value, workers);
+  const names = [...leaving, ...returning].filter((name) => name !== meant).join(", ");
+  return names === "" ? [] : [sentence(`${engine}/others-would-change`, { names })];
 }

@@ -2,6 +2,7 @@ import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { Effect, PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { callOrTool } from "../../shared/hadoop/command-line";
 import { editStep } from "../../shared/hadoop/exclude-file";
+import { whyOthersChange, type Worker } from "../../shared/hadoop/refresh";
 import { controlObjections, layout, nothingToDo, processSteps } from "../../shared/member-process";
 import type { ListedNodeManager } from "../resource-manager";
 import { rpcLogin, serviceNames } from "../settings";
@@ -54,6 +55,15 @@ export const returnNodeManager: RecoveryAction<YarnSnapshot> = {
 const listed = (snapshot: YarnSnapshot): readonly ListedNodeManager[] => listedIn(snapshot) ?? [];
 const targetOf = (snapshot: YarnSnapshot, one: ListedNodeManager): string =>
   nodeManagerOf(snapshot, one)?.member ?? one.name;
+
+export function workersOf(snapshot: YarnSnapshot): readonly Worker[] {
+  return listed(snapshot).map(({ host, state }) => ({
+    name: host,
+    ways: [host],
+    isServing: state === "RUNNING" || state === "UNHEALTHY",
+    isKeptOut: state === "DECOMMISSIONING",
+  }));
+}
 
 export function objectionsTo(snapshot: YarnSnapshot): readonly Sentence[] {
   const { resourceManagers } = snapshot;
@@ -113,8 +123,10 @@ function planned(snapshot: YarnSnapshot, target: string, edit: "exclude" | "incl
     ],
     warnings: [
       sentence("yarn/warning.exclude-file", { files }),
+      sentence("yarn/warning.include-file"),
       ...(edit === "exclude" ? [sentence("yarn/warning.grace", { graceMs: graceSeconds * 1_000 })] : []),
     ],
+    objections: whyOthersChange("yarn", active.excluded, workersOf(snapshot), name),
     assumptions: layout("yarn", resourceManagers),
     goal: [goal, ...edits.flatMap(({ postconditions }) => postconditions)],
   };

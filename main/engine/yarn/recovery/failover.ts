@@ -1,7 +1,7 @@
 import { sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
 import { controlObjections, layout, nothingToDo, processSteps } from "../../shared/member-process";
-import { activeOf, type YarnSnapshot } from "../snapshot";
+import { activeOf, clusterOf, type YarnSnapshot } from "../snapshot";
 import { checks, holds } from "./conditions";
 import { keepsApplications } from "./restart";
 
@@ -32,13 +32,21 @@ export const failover: RecoveryAction<YarnSnapshot> = {
   plan: (snapshot, target) => {
     const active = activeOf(snapshot);
     if (active?.member !== target) return nothingToDo;
+    const emptying = (clusterOf(snapshot)?.nodeManagers ?? []).filter(({ state }) => state === "DECOMMISSIONING");
+    const hosts = emptying
+      .map(({ host }) => host)
+      .toSorted()
+      .join(", ");
     const handedOver = holds.handedOver(target);
     return {
       steps: [
         stop(active, [holds.active(target), holds.succeeded(target)], [handedOver]),
         start(active, [holds.runs(target)]),
       ],
-      warnings: [sentence("yarn/warning.clients-wait")],
+      warnings: [
+        sentence("yarn/warning.clients-wait"),
+        ...(hosts === "" ? [] : [sentence("yarn/warning.grace-ends", { hosts })]),
+      ],
       assumptions: layout("yarn", snapshot.resourceManagers),
       goal: [handedOver, holds.runs(target)],
     };

@@ -5,7 +5,7 @@ import { refreshOf } from "../../shared/hadoop/refresh";
 import { layout, nothingToDo } from "../../shared/member-process";
 import { activeAmong, activeOf, listedIn, type YarnSnapshot } from "../snapshot";
 import { checks, holds } from "./conditions";
-import { graceSeconds, objectionsTo, refresh } from "./decommission";
+import { graceSeconds, objectionsTo, refresh, workersOf } from "./decommission";
 
 /** Has the active ResourceManager read the lists of NodeManagers that somebody else has changed; the others read theirs when they take over. */
 export const refreshNodes: RecoveryAction<YarnSnapshot> = {
@@ -27,13 +27,7 @@ function planned(snapshot: YarnSnapshot): PlannedSteps {
   if (active === null || active.excluded === null || listed === null) return nothingToDo;
   const { member, node, site, excluded } = active;
   if (excluded.kind !== "value") return { ...nothingToDo, objections: [excluded.reason] };
-  const workers = listed.map(({ host, state }) => ({
-    name: host,
-    ways: [host],
-    isServing: state === "RUNNING" || state === "UNHEALTHY",
-    isKeptOut: state === "DECOMMISSIONING",
-  }));
-  const { leaving, returning, warnings } = refreshOf("yarn", excluded.value, workers);
+  const { leaving, returning, warnings } = refreshOf("yarn", excluded.value, workersOf(snapshot));
   const lists = snapshot.resourceManagers.map((one) => ({ member: one.member, names: listText(excluded.value) }));
   const same = lists.map((one) => holds.listIs(one));
   const postconditions = [
