@@ -159,6 +159,8 @@ export const changedAnswers: readonly Changed[] = [
   hdfs("CheckpointOld", inBean("LastCheckpointTime"), "$11700000000000"),
   hdfs("VolumeFailed", /(\\"volfails\\":)0/, "$11"),
   hdfs("UpgradeNotFinalized", /("UpgradeFinalized" : )true/, "$1false"),
+  hdfs("UpgradeNotFinalized", /("RollingUpgradeStatus" : )null/, '$1{ "finalizeTime" : 0 }'),
+  hdfs("HeapShort", /("(?:MemHeapUsedM|GcTimePercentage)" : )[\d.]+/g, "$190"),
   hdfs("DataNodeInMaintenance", /(\\"adminState\\":\\")In Service/, "$1In Maintenance"),
   hdfs("DataNodeFull", /(\\"remaining\\":)\d+/, "$11000000"),
   hdfs("DataNodeSilent", /(\\"lastContact\\":)\d+/, "$1300"),

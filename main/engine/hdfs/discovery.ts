@@ -33,6 +33,8 @@ interface Layout {
   readonly nameservice: string | null;
   readonly nameNodes: readonly ConfiguredNameNode[];
   readonly journalNodes: readonly HadoopAddress[];
+  /** Mostly called as the nameservice. */
+  readonly journal: string;
   readonly isSecured: boolean;
 }
 
@@ -62,11 +64,12 @@ export function layoutOf({ setting }: HadoopConfiguration): Layout {
   });
   const edits =
     setting(`dfs.namenode.shared.edits.dir.${nameservice}`) ?? setting("dfs.namenode.shared.edits.dir") ?? "";
-  const journals = /^qjournal:\/\/([^/]+)/.exec(edits)?.[1]?.split(";") ?? [];
+  const [, journals, journal = ""] = /^qjournal:\/\/([^/]+)\/?([^/]*)/.exec(edits) ?? [];
   return {
     nameservice: nameservices.length > 1 ? null : nameservice,
     nameNodes: nameNodes.filter(({ rpc }) => rpc.host !== ""),
-    journalNodes: journals.map((one) => addressIn(one, 8485)),
+    journalNodes: (journals?.split(";") ?? []).map((one) => addressIn(one, 8485)),
+    journal,
     isSecured,
   };
 }
@@ -101,6 +104,7 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
     ...listensAt(kind, configuration, layout, own, access.node),
     nameservice,
     journalNodes: journalNodes.map(addressText).join(","),
+    journal: layout.journal,
     replication: Number(configuration.setting("dfs.replication") ?? hdfsSettings.replication.default),
     kerberos: configuration.setting("hadoop.security.authentication") === "kerberos",
     ...failoverSettings(configuration, nameservice),

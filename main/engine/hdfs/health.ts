@@ -4,6 +4,7 @@ import { whereDaemonPartlyRead, whereNotFound } from "../shared/hadoop/health";
 import { whoDiffersFromMost } from "../shared/member-rule";
 import { balancerRules } from "./health/balancers";
 import { handlersBusy } from "./health/handlers";
+import { heapShort } from "./health/heap";
 import {
   cluster,
   each,
@@ -227,6 +228,7 @@ export const hdfsHealth: readonly Rule[] = [
     ({ fencing, readiness }) => [fencing, readiness],
   ),
   handlersBusy,
+  heapShort,
   ...takeoverRules,
   ...balancerRules,
   each("hdfs/DirectoryFailed", "degraded", (daemon) => {

@@ -31,13 +31,12 @@ export interface JournalView {
 
 const what = "what the JournalNode tells";
 
-export function parseJournal(nameservice: string): (text: string) => JournalView {
+export function parseJournal(name: string): (text: string) => JournalView {
   return (text) => {
     const { bean } = parseBeans(what, text);
-    const [journal, info] = [bean(`Journal-${nameservice}`), bean("JournalNodeInfo")];
-    if (info !== null && !isFormatted(info, nameservice))
-      throw new NotThere(sentence("hdfs/journal-empty", { nameservice }));
-    if (journal === null || info === null) throw new NotThere(sentence("hdfs/no-journal", { nameservice }));
+    const [journal, info] = [bean(`Journal-${name}`), bean("JournalNodeInfo")];
+    if (info !== null && !isFormatted(info, name)) throw new NotThere(sentence("hdfs/journal-empty", { name }));
+    if (journal === null || info === null) throw new NotThere(sentence("hdfs/no-journal", { name }));
     const marks = info.texts("StorageInfos").flatMap((one) => markIn(one) ?? []);
     return {
       clusterId: info.texts("ClusterIds")[0] ?? "",
@@ -58,9 +57,9 @@ export function parseJournal(nameservice: string): (text: string) => JournalView
  * {"lab":{"Formatted":"false"}}
  * ```
  */
-function isFormatted(info: JsonObject, nameservice: string): boolean {
+function isFormatted(info: JsonObject, name: string): boolean {
   const journals = parseJsonObject(what, info.textOrNull("JournalsStatus") ?? "{}");
-  return journals.objectOrNull(nameservice)?.textOrNull("Formatted") !== "false";
+  return journals.objectOrNull(name)?.textOrNull("Formatted") !== "false";
 }
 
 /**

@@ -27,6 +27,8 @@ export interface NameNodeView extends Load {
   readonly rollsAsked: number;
   /** Each has handlers and a queue of its own. */
   readonly ports: readonly RpcPort[];
+  /** How much of the last minute went to garbage collection; null where it does not measure that. */
+  readonly pausedRatio: number | null;
   readonly files: number;
   readonly blocks: {
     readonly total: number;
@@ -102,7 +104,7 @@ export function parseNameNode(text: string): NameNodeView {
     blockPoolId: info.text("BlockPoolId"),
     version: info.text("SoftwareVersion"),
     safeMode: info.text("Safemode"),
-    isUpgradeOpen: info.has("UpgradeFinalized") && !info.flag("UpgradeFinalized"),
+    isUpgradeOpen: isUpgradeOpenIn(info),
     startedAt: info.count("NNStartedTimeInMillis"),
     checkpointAt: system.count("LastCheckpointTime"),
     transaction: inner("JournalTransactionInfo").count("LastAppliedOrWrittenTxId"),
@@ -115,6 +117,7 @@ export function parseNameNode(text: string): NameNodeView {
       0,
     ),
     ports: beansLike("RpcActivityForPort").map(portIn),
+    pausedRatio: pausedIn(bean("JvmMetrics")),
     files: system.count("FilesTotal"),
     blocks: blocksIn(info, system, bean("ReplicatedBlocksState")),
     corruptFiles: filesIn(info.text("CorruptFiles")),
@@ -143,6 +146,16 @@ function blocksIn(info: JsonObject, system: JsonObject, replicated: JsonObject |
     lastReplica: system.countOrZero("HighestPriorityLowRedundancyReplicatedBlocks"),
     misplaced: replicated?.has("BadlyDistributedBlocks") === true ? replicated.count("BadlyDistributedBlocks") : null,
   };
+}
+
+/** A rolling upgrade is told apart from one for which all were stopped. */
+function isUpgradeOpenIn(info: JsonObject): boolean {
+  const isRolling = info.objectOrNull("RollingUpgradeStatus") !== null;
+  return isRolling || (info.has("UpgradeFinalized") && !info.flag("UpgradeFinalized"));
+}
+
+function pausedIn(memory: JsonObject | null): number | null {
+  return memory?.has("GcTimePercentage") === true ? memory.count("GcTimePercentage") / 100 : null;
 }
 
 function portIn(bean: JsonObject): RpcPort {

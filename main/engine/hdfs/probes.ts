@@ -16,7 +16,7 @@ import { electionProbes } from "./election";
 import { fencingProbe, type Fencing } from "./fencing";
 import { parseJournal, type JournalView } from "./journal-node";
 import { parseNameNode, type NameNodeView } from "./name-node";
-import { kindOf, mainClasses, rpcLogin, webLogin, type HdfsSite } from "./settings";
+import { journalOf, kindOf, mainClasses, rpcLogin, webLogin, type HdfsSite } from "./settings";
 
 /** What a NameNode says of whether it could take over; no bean has it. */
 export interface Readiness {
@@ -132,11 +132,12 @@ export function hdfsProbes(site: HdfsSite): HdfsProbes {
       return {
         ...shared,
         nameNode: beans(parseNameNode),
-        // With Kerberos it takes a ticket, which only a program on a host with one has.
-        ...(!site.settings.kerberos && {
-          readiness: askedAsController(site, "getServiceStatus", parseReadiness),
-          health: askedAsController(site, "monitorHealth", () => true),
-        }),
+        // With Kerberos it takes a ticket, which only a program on a host with one has. The only NameNode of a cluster has no id, and refuses.
+        ...(!site.settings.kerberos &&
+          site.settings.nameNodeId !== "" && {
+            readiness: askedAsController(site, "getServiceStatus", parseReadiness),
+            health: askedAsController(site, "monitorHealth", () => true),
+          }),
         keeper: keeperProbe(site.settings.control),
         ...(site.settings.excludeFile !== "" && {
           excluded: { ...excludeFileProbe("hdfs", site.settings.excludeFile), asked: "for-recoveries" as const },
@@ -157,7 +158,7 @@ export function hdfsProbes(site: HdfsSite): HdfsProbes {
         ...electionProbes(site),
       };
     case "journalnode":
-      return { ...shared, journal: beans(parseJournal(site.settings.nameservice)) };
+      return { ...shared, journal: beans(parseJournal(journalOf(site))) };
     case "datanode":
       return {
         ...shared,

@@ -37,6 +37,8 @@ export const hdfsSettings = {
   nameservice: { kind: "text", default: "" },
   /** Where the transactions are kept, as `n1:8485,n2:8485,n3:8485`; empty where there is no shared journal. */
   journalNodes: { kind: "text", default: "" },
+  /** What the JournalNodes call the journal of this file system; empty where that is the nameservice. */
+  journal: { kind: "text", default: "" },
   /** Replicas of a block where its file asks for no other number. */
   replication: { kind: "number", default: 3 },
   /** The cluster wants Kerberos tickets. */
@@ -68,6 +70,10 @@ export type HdfsSite = Site<typeof hdfsSettings>;
 
 export function kindOf({ settings: { kind } }: HdfsSite): DaemonKind {
   return kind === "namenode" || kind === "zkfc" || kind === "journalnode" ? kind : "datanode";
+}
+
+export function journalOf({ settings: { journal, nameservice } }: HdfsSite): string {
+  return journal === "" ? nameservice : journal;
 }
 
 export function webLogin(site: HdfsSite): HttpLogin {

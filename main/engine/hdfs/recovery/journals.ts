@@ -2,7 +2,7 @@ import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { Effect, PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { layout, nothingToDo } from "../../shared/member-process";
 import type { JournalMark } from "../journal-node";
-import { rpcLogin } from "../settings";
+import { journalOf, rpcLogin } from "../settings";
 import {
   activeAmong,
   activeOf,
@@ -132,7 +132,6 @@ function format(
   { site }: JournalNode,
   mark: JournalMark & { readonly blockPoolId: string; readonly version: string },
 ): Effect {
-  const { nameservice } = site.settings;
   const storage = {
     // A negative number goes as the four bytes that it has in memory.
     1: mark.layoutVersion + 2 ** 32,
@@ -146,7 +145,7 @@ function format(
     protocol: "org.apache.hadoop.hdfs.qjournal.protocol.QJournalProtocol",
     method: "format",
     request: {
-      1: { 1: nameservice },
+      1: { 1: journalOf(site) },
       2: { 1: mark.version, 2: 0, 3: mark.blockPoolId, 4: storage, 5: mark.version },
       // Without force: one that has data refuses.
       4: 0,

@@ -1,0 +1,29 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { layoutOf } from "../../main/engine/hdfs/discovery";
+import { hdfsProbes } from "../../main/engine/hdfs/probes";
+import type { HdfsSite } from "../../main/engine/hdfs/settings";
+import { hdfs } from "../../main/engine/hdfs";
+import { parseConfiguration } from "../../main/engine/shared/hadoop/configuration";
+import { casesRoot, replay } from "./case";
+
+const recorded = (file: string): string => readFileSync(`${casesRoot}/hdfs/healthy/${file}.out`, "utf8");
+
+function siteOf(member: string, settings: Partial<HdfsSite["settings"]>): HdfsSite {
+  const found = hdfs.open((opened) => replay(opened, "healthy").find(({ site }) => site.member === member)?.site);
+  const site = found as unknown as HdfsSite;
+  return { ...site, settings: { ...site.settings, ...settings } };
+}
+
+it("reads a journal that is not called as its nameservice", () => {
+  const configuration = parseConfiguration(recorded("h1:namenode/fencing").replace("8485/lab", "8485/edits"));
+  const { journal } = layoutOf(configuration);
+  expect(journal).toBe("edits");
+  const answer = recorded("h1:journalnode/journal").replaceAll("Journal-lab", "Journal-edits");
+  expect(hdfsProbes(siteOf("h1:journalnode", { journal })).journal?.parse(answer)).toMatchObject({ lag: 0 });
+});
+
+it("does not ask the only NameNode of a cluster whether it could take over, which it would refuse for ever", () => {
+  expect(hdfsProbes(siteOf("h1:namenode", {})).readiness).toBeDefined();
+  expect(hdfsProbes(siteOf("h1:namenode", { nameNodeId: "" })).readiness).toBeUndefined();
+});
