@@ -123,6 +123,14 @@ describe("without automatic failover no standby is made active", () => {
     expect(objections(hdfs.open((opened) => assessCase(opened, "standby-hung", byHand)))).toEqual(["hdfs/may-wake"]);
   });
 
+  it("and the active one does not give its role up then, which none could be given", () => {
+    const byHand: Alter = (raw) => raw.replace(/(failover.enabled\S*)true/, "$1false");
+    const { recoveries } = hdfs.open((opened) => assessCase(opened, "standby-hung", byHand));
+    expect(recoveries.find(({ action }) => action === "hdfs/failover")?.objections).toMatchObject([
+      { code: "hdfs/may-wake" },
+    ]);
+  });
+
   it("beside a NameNode that is not watched", () => {
     const alone = hdfs.open((opened) => {
       const members = replay(opened, "both-standby").filter(({ site }) => site.member !== "h1:namenode");

@@ -614,7 +614,8 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
       (now) =>
         active(now) === otherThan(old) &&
         has("critical linux/DiskFull")(now) &&
-        has("degraded hdfs/StandbyNotReady")(now),
+        has("degraded hdfs/StandbyNotReady")(now) &&
+        now.tolerances[0]?.has !== null,
     );
     expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
     await recordCase("disk-full", "The disk of the active NameNode was filled, and the other took over.");

@@ -88,7 +88,7 @@ export function handOverByHand(from: NameNode, to: NameNode): readonly Step[] {
   return [
     {
       ...given,
-      preconditions: [...given.preconditions, holds.ready(to.member)],
+      preconditions: [...given.preconditions, holds.ready(to.member), holds.rolesTold()],
       changes: true,
       takesBack: true,
       undo: { kind: "by", ...toActive(from) },

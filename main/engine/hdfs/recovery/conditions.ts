@@ -48,6 +48,14 @@ function unseenAmong({ nameNodes }: HdfsSnapshot): Sentence | null {
   return unseen.length === 0 ? null : sentence("hdfs/not-all-seen", { members: unseen.join(", ") });
 }
 
+/** By hand nobody is fenced, so also one that hangs or is not watched may turn out to be active. */
+function whyRoleUntold(now: HdfsSnapshot): Sentence | null {
+  const hung = now.nameNodes.find(({ standing }) => standing.kind === "hung");
+  if (hung !== undefined) return sentence("hdfs/may-wake", { member: hung.member });
+  const members = strangeNameNodes(now, false).join(", ");
+  return unseenAmong(now) ?? (members === "" ? null : sentence("hdfs/not-all-seen", { members }));
+}
+
 /** What the recoveries of HDFS ask of its daemons. */
 export const {
   holds,
@@ -66,14 +74,10 @@ export const {
       ? null
       : sentence("hdfs/not-the-one-active", { member, active: active.join(", ") });
   },
-  /** Every NameNode was read, and none is active. Nobody fences one that hangs, and it may wake as the active one. */
-  noneActive: (now): Sentence | null => {
-    if (activeAmong(now).length > 0) return sentence("hdfs/one-is-active");
-    const hung = now.nameNodes.find(({ standing }) => standing.kind === "hung");
-    if (hung !== undefined) return sentence("hdfs/may-wake", { member: hung.member });
-    const members = strangeNameNodes(now, false).join(", ");
-    return unseenAmong(now) ?? (members === "" ? null : sentence("hdfs/not-all-seen", { members }));
-  },
+  /** Every NameNode was read, and none is active. */
+  noneActive: (now): Sentence | null =>
+    activeAmong(now).length === 0 ? whyRoleUntold(now) : sentence("hdfs/one-is-active"),
+  rolesTold: whyRoleUntold,
   standby: (now, { member }: OfMember) =>
     daemonIn(now, member)?.standing.kind === "standby" ? null : sentence("hdfs/not-standby", { member }),
   /** It says itself that it could become active, and enough JournalNodes hold what was written last. */

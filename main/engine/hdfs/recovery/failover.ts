@@ -24,7 +24,7 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
     const how = isAutomatic(snapshot);
     return shown(
       how === null ? sentence("hdfs/fencing-closed") : null,
-      checks.active(snapshot, active),
+      checks.active(snapshot, active) ?? (how === false ? checks.rolesTold(snapshot) : null),
       how === true ? checks.controlled(snapshot, active) : null,
     );
   },
