@@ -820,6 +820,7 @@ echo $(($(wc -l </run/fed) * 32768)) $(runuser -u hdfs -- hdfs dfs -stat %b /at-
   it("live: hdfs / take-over: with sshfence alone nobody takes over after a power cut, as is told before; a person does, and the old one comes back as the standby", async () => {
     const old = await wellActive();
     const taker = otherThan(old);
+    mend.push(startControllers);
     await fenceBySshAlone(taker);
     await console.change(`${taker}:namenode`, {});
     await console.until(only("watch hdfs/FencingNeedsHost"));
