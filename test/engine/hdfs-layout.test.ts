@@ -27,3 +27,9 @@ it("does not ask the only NameNode of a cluster whether it could take over, whic
   expect(hdfsProbes(siteOf("h1:namenode", {})).readiness).toBeDefined();
   expect(hdfsProbes(siteOf("h1:namenode", { nameNodeId: "" })).readiness).toBeUndefined();
 });
+
+it("reads a DataNode that counts fewer than no blocks on a volume, as it does after the disk balancer", () => {
+  const answer = recorded("h3:datanode/dataNode").replace(/(numBlocks\\":)\d+/, "$1-2");
+  expect(answer).toContain(":-2");
+  expect(hdfsProbes(siteOf("h3:datanode", {})).dataNode?.parse(answer).volumes).toHaveLength(2);
+});

@@ -9,6 +9,7 @@ export interface Volume {
   readonly kind: string;
   readonly usedBytes: number;
   readonly freeBytes: number;
+  /** Good for an estimate only: after the disk balancer the count drifts, even below zero (3.4.3). */
   readonly blocks: number;
 }
 
@@ -64,7 +65,7 @@ export function parseDataNode(text: string): DataNodeView {
       .map((directory) => ({
         directory,
         kind: volumes.object(directory).text("storageType"),
-        blocks: volumes.object(directory).count("numBlocks"),
+        blocks: Math.max(0, volumes.object(directory).number("numBlocks")),
         usedBytes: volumes.object(directory).count("usedSpace"),
         freeBytes: volumes.object(directory).count("freeSpace"),
       })),
