@@ -3,7 +3,7 @@ import { startsByItselfSchema } from "./automatic";
 import { findingCodeSchema } from "./health";
 import { sentenceSchema } from "./sentence";
 
-/** R0 reads. R1 can be taken back. R2 disturbs the service for a moment. R3 may lose data. */
+/** R0 reads. R1 changes something while the service goes on. R2 disturbs the service for a moment. R3 may lose data. */
 export const riskSchema = z.enum(["R0", "R1", "R2", "R3"]);
 export type Risk = z.infer<typeof riskSchema>;
 

@@ -213,7 +213,8 @@ function LeftToDo({
   const { word, said, has } = useWords();
   const { title } = useActWords();
   const { clusterId, findings, recoveries } = assessment;
-  const left = worstFirst(findings);
+  // What was read before the last step names the very thing that the run has mended.
+  const left = isReadSince ? worstFirst(findings) : [];
   return (
     <section className="card pad">
       <h2>{word("ui/left-to-do")}</h2>
