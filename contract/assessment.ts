@@ -63,6 +63,8 @@ export const clusterSummarySchema = z.object({
   act: z.object({ action: z.string(), target: z.string() }).nullable(),
   /** How many more may fail before something is lost; null where it is not known. */
   tolerates: z.number().nullable(),
+  /** Members whose place nobody could take now, the first few. */
+  withoutSuccessor: z.array(z.string()),
   takenAt: z.number().nullable(),
   staleAfterMs: z.number(),
   openRunId: z.string().nullable(),

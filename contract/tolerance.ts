@@ -33,3 +33,8 @@ export const ifGoneSchema = z.object({
   lossBytes: z.number().optional(),
 });
 export type IfGone = z.infer<typeof ifGoneSchema>;
+
+/** Pure. The members of which nothing but their own return would help. */
+export function irreplaceable(all: readonly IfGone[]): readonly string[] {
+  return all.filter(({ level }) => level === "critical").map(({ member }) => member);
+}

@@ -1,5 +1,5 @@
 import type { DayMean } from "../../contract/history";
-import type { IfGone } from "../../contract/tolerance";
+import { irreplaceable, type IfGone } from "../../contract/tolerance";
 import type { HealthRule } from "../engine/engine";
 
 /** So little of a day is restarts, and no state it was in. */
@@ -29,8 +29,3 @@ export const readinessRules: readonly HealthRule<Readiness>[] = [
     },
   },
 ];
-
-/** Where nothing but their own return would help. */
-function irreplaceable(all: readonly IfGone[]): readonly string[] {
-  return all.filter(({ level }) => level === "critical").map(({ member }) => member);
-}

@@ -3,6 +3,7 @@ import type { Assessment, ClusterSummary } from "../../contract/assessment";
 import { chainUnder, worstFirst } from "../../contract/findings";
 import type { Cluster } from "../../contract/inventory";
 import type { Mute } from "../../contract/mutes";
+import { irreplaceable } from "../../contract/tolerance";
 
 /** A down cluster's card tells this many of the things that follow from its worst finding. */
 const mostConsequences = 3;
@@ -51,6 +52,7 @@ export function summaryOf(
         ? null
         : { action: act.action, target: act.target },
     tolerates: known.length === 0 || known.includes(null) ? null : Math.min(...known.map((one) => one ?? 0)),
+    withoutSuccessor: irreplaceable(assessment?.ifGone ?? []).slice(0, mostOthers),
     takenAt: assessment?.takenAt ?? null,
     staleAfterMs: assessment?.staleAfterMs ?? 0,
     openRunId,

@@ -19,6 +19,8 @@ it("starts a killed PostgreSQL server again that has no standby: there is nobody
   for (const other of others) lab.kill(other.name);
   const { clusterId, members } = await core.add(name, "postgresql", "alone");
   expect(members.map(({ member }) => member)).toEqual([name]);
+  await core.read(clusterId);
+  expect(await core.ask("fleet:read", undefined)).toMatchObject([{ withoutSuccessor: [name] }]);
   // Whoever read them may have been promoted where nobody here sees it, and the plan would say so.
   await expect
     .poll(() => lab.psql(name, "SELECT count(*)::int AS readers FROM pg_replication_slots WHERE active"))

@@ -23,6 +23,7 @@ const cluster = (name: string, level: Level, more: Partial<ClusterSummary> = {})
   otherFindings: [],
   act: null,
   tolerates: 1,
+  withoutSuccessor: [],
   takenAt: 1_000,
   staleAfterMs: 60_000,
   openRunId: null,

@@ -152,7 +152,7 @@ const FleetRow = memo(function FleetRow({
   );
 });
 
-/** What is to be said of a cluster, and nothing of one that is well. */
+/** What is to be said of a cluster, and of one that is well only whom nobody could replace. */
 function Now({ cluster, isOld }: { readonly cluster: ClusterSummary; readonly isOld: boolean }): ReactElement | null {
   const { word, said, has } = useWords();
   const { worstFinding, takenAt } = cluster;
@@ -168,13 +168,30 @@ function Now({ cluster, isOld }: { readonly cluster: ClusterSummary; readonly is
         {text}
       </div>
     );
-  if (worstFinding === null) return isSeldom ? <ReadLongAgo atMs={takenAt} /> : null;
+  if (worstFinding === null)
+    return (
+      <span className="row">
+        <NoSuccessor members={cluster.withoutSuccessor} />
+        {isSeldom && <ReadLongAgo atMs={takenAt} />}
+      </span>
+    );
   return (
     <span className="row">
       <span className="cut told" data-level={worstFinding.level} style={{ fontWeight: 500 }} title={text}>
         {text}
       </span>
       <Since atMs={worstFinding.firstSeenAt} />
+    </span>
+  );
+}
+
+function NoSuccessor({ members }: { readonly members: readonly string[] }): ReactElement | null {
+  const { word } = useWords();
+  if (members.length === 0) return null;
+  const text = word("ui/no-successor", { members: members.join(", ") });
+  return (
+    <span className="dim cut" title={text}>
+      {text}
     </span>
   );
 }
