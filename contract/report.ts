@@ -8,7 +8,7 @@ import { periodSchema } from "./period";
 import { levelSchema } from "./health";
 import { languageSchema, sentenceSchema } from "./sentence";
 
-export const reportFormatSchema = z.enum(["html", "pdf", "md", "csv", "json"]);
+export const reportFormatSchema = z.enum(["html", "pdf", "md", "csv", "figures.csv", "json"]);
 export type ReportFormat = z.infer<typeof reportFormatSchema>;
 
 /** Everything a report says, as data; every format is drawn from this and from nothing else. */

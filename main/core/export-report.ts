@@ -11,7 +11,7 @@ import type { Runner } from "../recovery/runner";
 import { buildReport } from "../report/build-report";
 import { changesSince, lastReport, reportedOf, withReport } from "../report/since-last";
 import { reportAsHtml } from "../report/as-html";
-import { reportAsCsv } from "../report/as-csv";
+import { figuresAsCsv, reportAsCsv } from "../report/as-csv";
 import { reportAsJson } from "../report/as-json";
 import { reportAsMarkdown } from "../report/as-markdown";
 import { fleetAsHtml, fleetAsJson, fleetAsMarkdown } from "../report/fleet";
@@ -115,6 +115,8 @@ function written(
       return isWhole ? fleetAsMarkdown(reports, catalogue, unread) : reportAsMarkdown(report, catalogue);
     case "csv":
       return reportAsCsv(reports, catalogue, unread);
+    case "figures.csv":
+      return figuresAsCsv(reports, catalogue, unread);
     case "json":
       return isWhole ? fleetAsJson(reports, unread) : reportAsJson(report);
   }

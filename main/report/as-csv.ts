@@ -1,4 +1,7 @@
+import type { Figure } from "../../contract/figure";
+import type { NamedFigure } from "../../contract/health";
 import type { Report } from "../../contract/report";
+import { wordsOf } from "../../contract/say";
 import type { Catalogue } from "../../contract/sentence";
 import { frontOf, type Row } from "./front";
 import { wordsFor } from "./front-words";
@@ -7,6 +10,12 @@ const heads = [
   ...["report/csv.cluster", "report/csv.level", "report/csv.since", "report/csv.length"],
   ...["report/csv.seconds", "report/csv.what", "report/csv.more"],
 ];
+const figureHeads = [
+  ...["report/csv.cluster", "report/csv.read-at", "report/csv.host", "report/csv.server"],
+  ...["report/csv.figure", "report/csv.value", "report/csv.unit", "report/csv.more"],
+];
+
+type Cells = readonly (string | number)[];
 
 /** Incidents, findings and work of the period, a line each, for a spreadsheet; of one cluster or of several. */
 export function reportAsCsv(reports: readonly Report[], catalogue: Catalogue, unread: readonly string[] = []): string {
@@ -22,7 +31,43 @@ export function reportAsCsv(reports: readonly Report[], catalogue: Catalogue, un
       "",
     ]),
   ];
-  const lines = [heads.map((code) => catalogue[code] ?? code), ...rows].map((cells) => cells.map(cell).join(","));
+  return tableOf(heads, rows, catalogue);
+}
+
+/**
+ * The tables of servers and hosts, a line a figure, so that clusters of all engines fit the same columns. Numbers are as they were read: bytes,
+ * milliseconds, ratios from 0 to 1. One that is not there is an empty cell with the reason beside it.
+ */
+export function figuresAsCsv(reports: readonly Report[], catalogue: Catalogue, unread: readonly string[] = []): string {
+  const rows = [
+    ...reports.flatMap((report) => figuresOf(report, catalogue)),
+    ...unread.map((name) => [name, "", "", "", "", "", "", catalogue["report/csv.unread"] ?? ""]),
+  ];
+  return tableOf(figureHeads, rows, catalogue);
+}
+
+function figuresOf(report: Report, catalogue: Catalogue): readonly Cells[] {
+  const { name: cluster, takenAt, members, nodes } = report.assessment;
+  const { said, at } = wordsFor(report, catalogue);
+  const worded = (text: string): string => wordsOf(catalogue, text) ?? text;
+  const valueOf = (figure: Figure): Cells => {
+    if (figure.state !== "known") return ["", "", said(figure.reason)];
+    const { value, unit } = figure;
+    if (typeof value !== "number") return [worded(String(value)), "", ""];
+    return unit === "instant" ? [at(value), "", ""] : [value, unit === "duration" ? "ms" : unit, ""];
+  };
+  const linesOf = (node: string, member: string, figures: readonly NamedFigure[]): readonly Cells[] =>
+    figures.map(({ name, figure }) => [cluster, at(takenAt), node, member, worded(name), ...valueOf(figure)]);
+  return [
+    ...members.flatMap(({ node, member, role, figures }) =>
+      linesOf(node, member, [{ name: "report/role", figure: role }, ...figures]),
+    ),
+    ...nodes.flatMap(({ node, figures }) => linesOf(node, "", figures)),
+  ];
+}
+
+function tableOf(headCodes: readonly string[], rows: readonly Cells[], catalogue: Catalogue): string {
+  const lines = [headCodes.map((code) => catalogue[code] ?? code), ...rows].map((cells) => cells.map(cell).join(","));
   // Spreadsheets take a file for UTF-8 by its mark alone.
   return `\uFEFF${lines.join("\r\n")}\r\n`;
 }
@@ -51,7 +96,8 @@ function rowsOf(report: Report, catalogue: Catalogue): readonly (readonly string
 }
 
 /** A text that begins like a formula would be run by the spreadsheet. */
-function cell(text: string): string {
+function cell(text: string | number): string {
+  if (typeof text === "number") return String(text);
   const safe = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text;
   return `"${safe.replaceAll('"', '""')}"`;
 }

@@ -2,11 +2,9 @@ import { Button, Menu } from "@mantine/core";
 import { IconCheck, IconFileText } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import { numberFormat } from "../../contract/format";
-import type { ReportFormat } from "../../contract/report";
+import { reportFormatSchema } from "../../contract/report";
 import { useWords } from "../i18n/words";
 import { saveReport } from "../state/store";
-
-const formats: readonly ReportFormat[] = ["html", "pdf", "md", "csv", "json"];
 
 const periods = [1, 7, 30, "last"] as const;
 
@@ -52,7 +50,7 @@ export function ReportMenu({ clusterId }: { readonly clusterId: string | null })
           {word("ui/report-anonymous")}
         </Menu.Item>
         <Menu.Divider />
-        {formats.map((format) => (
+        {reportFormatSchema.options.map((format) => (
           <Menu.Item key={format} onClick={() => void saveReport(clusterId, format, days, isAnonymous)}>
             {word(`ui/export-${format}`)}
           </Menu.Item>

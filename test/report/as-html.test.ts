@@ -1,3 +1,4 @@
+import { parse } from "csv-parse/sync";
 import { expect, it } from "vitest";
 import type { Finding } from "../../contract/health";
 import type { Episode } from "../../contract/past";
@@ -8,7 +9,7 @@ import { sentence } from "../../contract/sentence";
 import { catalogues } from "../../main/core/catalogue";
 import { postgresql } from "../../main/engine/postgresql";
 import { redisCluster } from "../../main/engine/redis-cluster";
-import { reportAsCsv } from "../../main/report/as-csv";
+import { figuresAsCsv, reportAsCsv } from "../../main/report/as-csv";
 import { reportAsHtml } from "../../main/report/as-html";
 import { reportAsJson } from "../../main/report/as-json";
 import { reportAsMarkdown } from "../../main/report/as-markdown";
@@ -237,6 +238,16 @@ it("says the same in Markdown and as a table, where no host's word is markup or 
   expect(lines).toContain('"healthy","Unknown","1970-01-01 01:03:00 UTC","for 7 min","420","Not watched",""');
 });
 
+it("lists every figure for a spreadsheet: a number as it was read, and no number where none was", () => {
+  const report = reportOf("replica-killed");
+  const rows = parse<Record<string, string>>(figuresAsCsv([report], catalogues.en), { bom: true, columns: true });
+  const named = (figure: string): readonly Record<string, string>[] => rows.filter((row) => row["Figure"] === figure);
+  expect(named("Role").map((row) => row["Server"])).toEqual(report.assessment.members.map(({ member }) => member));
+  const memory = named(catalogues.en["redis-cluster/figure.usedMemory"] ?? "");
+  expect(memory.filter((row) => Number(row["Value"]) > 2 ** 20 && row["Unit"] === "bytes")).toHaveLength(5);
+  expect(memory.filter((row) => row["Value"] === "" && row["Details"] !== "")).toHaveLength(1);
+});
+
 it("says how long it took to recover, what may come next, what is to be decided, and when it was muted", () => {
   const down = reportOf("slots-unowned", {
     mutes: [{ clusterId: "case", fromMs: 0, untilMs: 60_000, operator: "ops", reason: "INC-4402" }],
@@ -295,7 +306,7 @@ it("does not rule out an outage while the primary's host was lost, and does not 
 
 it("names the clusters that a report on all leaves out, in every format", () => {
   const reports = [afterOutage()];
-  for (const write of [fleetAsHtml, fleetAsMarkdown, reportAsCsv])
+  for (const write of [fleetAsHtml, fleetAsMarkdown, reportAsCsv, figuresAsCsv])
     expect(write(reports, catalogues.en, ["billing"])).toContain("billing");
   expect(JSON.parse(fleetAsJson(reports, ["billing"]))).toMatchObject({ unread: ["billing"] });
 });
