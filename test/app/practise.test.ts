@@ -20,7 +20,7 @@ test("a failover is practised on a cluster whose primary was killed for it", () 
     await page.getByText("npm run practise postgresql/switchover 4").scrollIntoViewIfNeeded();
     await picture(page, "practise");
     await page.getByRole("tab", { name: "Overview" }).click();
-    const lastTime = page.locator(".outcomes").getByText(/^It took .* the last time$/);
+    const lastTime = page.locator(".outcomes").getByText(/^It took .* the last time, on practice$/);
     await lastTime.scrollIntoViewIfNeeded();
     await picture(page, "readiness-after");
   }));
