@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/assessment";
+import type { Episode } from "../../contract/past";
 import { engines } from "../../main/engine/registry";
 import { briefAge, clockTime } from "../../renderer/parts/time-model";
 import {
@@ -78,21 +79,32 @@ describe("the course of the load", () => {
 });
 
 describe("how long an outage was", () => {
-  const span = (level: "ok" | "critical", fromMs: number, untilMs: number) => ({ level, fromMs, untilMs });
-
-  it("reaches over a moment in which the cluster seemed well", () => {
-    const spans = [
-      span("critical", 0, 60_000),
-      span("ok", 60_000, 70_000),
-      span("critical", 70_000, 90_000),
-      span("ok", 90_000, 200_000),
-    ];
-    expect(outageAt(spans, 80_000)).toEqual({ fromMs: 0, untilMs: 90_000 });
+  const was = (level: "ok" | "critical", fromMs: number, untilMs: number, end: Episode["end"] = "over"): Episode => ({
+    fromMs,
+    untilMs,
+    end,
+    told: { kind: "level", level },
   });
 
-  it("is not told where the cluster was not critical, as in a planned switchover", () => {
-    expect(outageAt([span("ok", 0, 100_000)], 50_000)).toBeNull();
-    expect(outageAt([span("critical", 0, 10_000), span("ok", 10_000, 100_000)], 12_000)).toBeNull();
+  it("reaches over a moment in which the cluster seemed well, and does not count it", () => {
+    const episodes = [
+      was("critical", 0, 60_000),
+      was("ok", 60_000, 70_000),
+      was("critical", 70_000, 90_000),
+      was("ok", 90_000, 200_000),
+    ];
+    expect(outageAt({ episodes }, 80_000)).toMatchObject({ fromMs: 0, untilMs: 90_000, criticalMs: 80_000 });
+  });
+
+  it("is told where it ended a moment after the approval, and where no reading has ended it yet", () => {
+    expect(outageAt({ episodes: [was("critical", 3_000, 12_400)] }, 12_000)?.criticalMs).toBe(9_400);
+    expect(outageAt({ episodes: [was("critical", 3_000, 11_000, "lasts")] }, 12_000)?.criticalMs).toBe(8_000);
+  });
+
+  it("is not told where the cluster was not critical, as in a planned switchover, or nobody looked", () => {
+    expect(outageAt({ episodes: [was("ok", 0, 100_000)] }, 50_000)).toBeNull();
+    expect(outageAt({ episodes: [was("critical", 0, 10_000), was("ok", 10_000, 100_000)] }, 12_000)).toBeNull();
+    expect(outageAt({ episodes: [was("critical", 0, 10_000, "unwatched")] }, 12_000)).toBeNull();
   });
 });
 

@@ -13,17 +13,15 @@ import { actsFor } from "../../../contract/acts";
 import type { Assessment } from "../../../contract/assessment";
 import { saidOf, worstFirst } from "../../../contract/findings";
 import { formatUnit } from "../../../contract/format";
-import { seriesId } from "../../../contract/history";
+import type { Past, Stretch } from "../../../contract/past";
 import type { RunRecord, RunStep } from "../../../contract/recovery";
 import { happeningsOf } from "../../../contract/story";
 import { useActWords } from "../../i18n/act-words";
 import { useHappeningWords } from "../../i18n/happening-words";
 import { useWords } from "../../i18n/words";
 import { useClock } from "../../parts/clock";
-import { levelSpans } from "../../parts/history-model";
 import { LevelSign } from "../../parts/level-sign";
 import { clockTime } from "../../parts/time-model";
-import { useHistory } from "../../parts/use-history";
 import { usePast } from "../../parts/use-past";
 import { go, saveReport } from "../../state/store";
 import { useLastLag } from "./last-lag";
@@ -32,7 +30,6 @@ import { RunSteps } from "./run-steps";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
-const levelSeries = [seriesId({ kind: "level" })];
 const mostLeft = 4;
 const mostSteps = 3;
 
@@ -105,20 +102,19 @@ export function Receipt({ run, assessment }: ReceiptProps): ReactElement {
   );
 }
 
-/** What the history, the journal and the run tell together, in the order in which it happened. */
+/** What the events and the run tell together, in the order in which it happened. */
 function useStory(
   run: RunRecord,
   { clusterId }: Assessment,
 ): { readonly downFor: string | null; readonly lines: readonly StoryLine[] } {
   const { word, said, language } = useWords();
   const { title } = useActWords();
-  // The last hour is kept in finer steps than the day.
+  // The last hour is asked for again sooner than the day.
   const isRecent = useClock((now) => now - run.approvedAt < hourMs / 2);
-  const history = useHistory(clusterId, levelSeries, isRecent ? hourMs : dayMs);
-  const spans = history === null ? [] : levelSpans(history.series[0]?.points ?? [], history.stepMs, history.gapMs);
-  const outage = outageAt(spans, run.approvedAt);
-  const cause = useCause(clusterId, isRecent ? hourMs : dayMs, outage);
-  const length = outage === null ? null : formatUnit(outage.untilMs - outage.fromMs, "duration", language);
+  const past = usePast(clusterId, isRecent ? hourMs : dayMs);
+  const outage = past === null ? null : outageAt(past, run.approvedAt);
+  const cause = useCause(past, outage);
+  const length = outage === null ? null : formatUnit(outage.criticalMs, "duration", language);
   const lines: readonly (StoryLine | null)[] = [
     outage === null
       ? null
@@ -163,12 +159,7 @@ function useStory(
 }
 
 /** In words what was critical first while it was down; null where that was not kept. */
-function useCause(
-  clusterId: string,
-  spanMs: number,
-  outage: { readonly fromMs: number; readonly untilMs: number } | null,
-): string | null {
-  const past = usePast(clusterId, spanMs);
+function useCause(past: Past | null, outage: Stretch | null): string | null {
   const tell = useHappeningWords();
   if (past === null || outage === null) return null;
   const first = happeningsOf(past, []).find(
