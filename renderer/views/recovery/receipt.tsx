@@ -153,7 +153,8 @@ function useStory(
         },
   ];
   return {
-    downFor: length === null ? null : word("ui/critical-for", { length }),
+    downFor:
+      length === null ? null : word(outage?.end === "over" ? "ui/critical-for" : "ui/critical-at-least", { length }),
     lines: lines.filter((one) => one !== null),
   };
 }
