@@ -1,0 +1,27 @@
+import type { ClusterRecipe } from "./cluster-recipe";
+
+/** The conda-forge builds that every blank host has under /opt/builds. */
+const builds = [
+  "postgresql-11",
+  "postgresql-12",
+  "postgresql-17",
+  "postgresql-18",
+  "redis-server-6.2",
+  "redis-server-8",
+  "valkey-server-9",
+];
+
+/** Returns a recipe for hosts that run no server yet: three for each letter, named a1, a2, a3, b1 and so on. */
+export function defineBlankHosts(name: string, letters: readonly string[]): ClusterRecipe {
+  return {
+    name,
+    hosts: letters
+      .flatMap((letter) => [1, 2, 3].map((number) => `${letter}${number}`))
+      .map((host, index) => ({ name: host, lastNumber: 201 + index, memoryMb: 1536, disks: [] })),
+    layers: [{ name: "site-tools", version: "1" }, ...builds.map((version) => ({ name: "conda", version }))],
+    prepare: () => "",
+    bringUp: () => Promise.resolve(),
+  };
+}
+
+export const blank = defineBlankHosts("blank", ["a"]);
