@@ -22,6 +22,7 @@ import type {
 } from "../probe/probe";
 import type { Command, NodeAccess } from "../ssh/access";
 import type { ServiceControl } from "./shared/service-control";
+import { createVersionRule, gateByVersion, type VersionSupport } from "./shared/versions";
 
 /** A setting of one member, found by discovery and correctable by hand: its label is the message `<engine>/setting.<name>`. No secret is one. */
 export interface SettingField {
@@ -58,6 +59,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   readonly messages: Readonly<Record<Language, Catalogue>>;
   /** Null for engines that are not discovered as clusters, such as the host itself. */
   readonly discovery: Discovery | null;
+  /** Every engine in the registry declares them; the host engine has none. */
+  readonly versions?: VersionSupport<S>;
   probes(site: Site<F>): P;
   /** Pure. A reading that failed stays missing with its reason; it never becomes zero. */
   snapshot(members: readonly MemberReadings<F, P>[]): S;
@@ -125,6 +128,8 @@ type SeenLevel = Exclude<Level, "ok" | "unknown">;
 interface RuleOf<S, Seen> {
   /** Codes this finding explains; the view folds those under it. */
   readonly explains?: readonly FindingCode[];
+  /** Set by `shared/unmonitored.ts`. */
+  readonly findsUnmonitored?: true;
   /** Pure. Where it is seen: an empty list means it was looked for and is not so. */
   find(snapshot: S): readonly Seen[];
 }
@@ -354,6 +359,15 @@ export interface AnyEngine {
 }
 
 export function defineEngine<const F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>): AnyEngine {
+  const { versions } = engine;
+  const gated: Engine<F, P, S> =
+    versions === undefined
+      ? engine
+      : {
+          ...engine,
+          health: [...engine.health, createVersionRule(versions)],
+          recoveries: engine.recoveries.map((recovery) => gateByVersion(versions, recovery)),
+        };
   return {
     id: engine.id,
     settings: engine.settings,
@@ -362,6 +376,6 @@ export function defineEngine<const F extends SettingFields, P extends Probes, S>
     findings: engine.health.map((rule) => rule.code),
     logCodes: engine.logs?.patterns.map(({ code }) => code) ?? [],
     recoveries: engine.recoveries.map((recovery) => recovery.action),
-    open: (use) => use(engine),
+    open: (use) => use(gated),
   };
 }

@@ -21,6 +21,7 @@ import { etcdSettings } from "./settings";
 import { snapshotMembers } from "./snapshot";
 import { etcdIfGone } from "./if-gone";
 import { etcdTolerance } from "./tolerance";
+import { etcdVersions } from "./versions";
 
 /** etcd 3.4 and newer, over its JSON gateway. */
 export const etcd = defineEngine({
@@ -28,6 +29,7 @@ export const etcd = defineEngine({
   settings: etcdSettings,
   messages: withSharedMessages("etcd", { en, "zh-CN": zhCN }),
   discovery: etcdDiscovery,
+  versions: etcdVersions,
   probes: etcdProbes,
   snapshot: snapshotMembers,
   members: etcdMembers,

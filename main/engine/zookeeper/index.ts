@@ -18,6 +18,7 @@ import { zookeeperSettings } from "./settings";
 import { snapshotEnsemble } from "./snapshot";
 import { zookeeperIfGone } from "./if-gone";
 import { zookeeperTolerance } from "./tolerance";
+import { zookeeperVersions } from "./versions";
 
 /** ZooKeeper 3.5 and newer, over its four-letter words and its AdminServer. */
 export const zookeeper = defineEngine({
@@ -25,6 +26,7 @@ export const zookeeper = defineEngine({
   settings: zookeeperSettings,
   messages: withSharedMessages("zookeeper", { en, "zh-CN": zhCN }),
   discovery: zookeeperDiscovery,
+  versions: zookeeperVersions,
   probes: zookeeperProbes,
   snapshot: snapshotEnsemble,
   members: zookeeperMembers,

@@ -1,0 +1,15 @@
+import type { VersionSupport } from "../shared/versions";
+import { memberIn, type EtcdSnapshot } from "./snapshot";
+
+/** The `/v3/` gateway paths and learners exist since 3.4. */
+export const etcdVersions: VersionSupport<EtcdSnapshot> = {
+  products: { etcd: { reads: ["3.4", "3.6"], recovers: ["3.4", "3.6"] } },
+  reported: ({ members }) =>
+    members.flatMap(({ member, status }) =>
+      status.kind === "value"
+        ? [{ member, product: "etcd", version: status.value.version, evidence: status.evidence.id }]
+        : [],
+    ),
+  isVersionIndependent: (action, target, snapshot) =>
+    action === "etcd/restart-member" && ["stopped", "hung"].includes(memberIn(snapshot, target)?.standing.kind ?? ""),
+};

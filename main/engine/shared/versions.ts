@@ -1,0 +1,131 @@
+import type { EvidenceId } from "../../../contract/figure";
+import { sentence, type Sentence } from "../../../contract/sentence";
+
+/** Both ends are inclusive, at the precision they are written in: `["3.4", "3.6"]` contains 3.6.12 and `["10", "18"]` contains 18.4. */
+export type VersionRange = readonly [oldest: string, newest: string];
+
+export interface ProductVersions {
+  readonly reads: VersionRange;
+  readonly recovers: VersionRange;
+}
+
+export interface ReportedVersion {
+  readonly member: string;
+  /** A key of `products`. */
+  readonly product: string;
+  /** As reported, for example `3.5.21` or `17.2 (Debian)`. */
+  readonly version: string;
+  readonly evidence: EvidenceId;
+}
+
+/** The versions an engine supports. `defineEngine` applies them to the engine's health rules and recoveries. */
+export interface VersionSupport<S> {
+  /** By display name, such as `Redis` and `Valkey`. */
+  readonly products: Readonly<Record<string, ProductVersions>>;
+  /**
+   * Pure. Every version that a server or its files report. A member that reports none is left out and never given a default, so while
+   * the leader is down the remaining members decide.
+   */
+  reported(snapshot: S): readonly ReportedVersion[];
+  /** Pure. True if the recovery does the same on every version, as starting a stopped server does. */
+  isVersionIndependent(action: string, target: string, snapshot: S): boolean;
+}
+
+/** The leading numbers of a version; null if it starts with none. */
+export function parseVersion(version: string): readonly number[] | null {
+  return /^v?(\d+(?:\.\d+)*)/.exec(version.trim())?.[1]?.split(".").map(Number) ?? null;
+}
+
+/** Compares at the precision of `bound`: 3.6.12 equals the bound 3.6. Null if the version is unreadable or too vague to compare. */
+export function compareVersion(version: string, bound: string): number | null {
+  const numbers = parseVersion(version);
+  for (const [at, limit] of (parseVersion(bound) ?? []).entries()) {
+    const number = numbers?.[at];
+    if (number === undefined) return null;
+    if (number !== limit) return Math.sign(number - limit);
+  }
+  return 0;
+}
+
+export function isInRange(version: string, [oldest, newest]: VersionRange): boolean {
+  return (compareVersion(version, oldest) ?? -1) >= 0 && (compareVersion(version, newest) ?? 1) <= 0;
+}
+
+/** One entry for each product and version outside its range, with the members that run it. */
+function findOutOfRange<S>(support: VersionSupport<S>, snapshot: S, use: keyof ProductVersions) {
+  const groups = new Map<string, ReportedVersion[]>();
+  for (const reported of support.reported(snapshot)) {
+    const key = `${reported.product} ${reported.version}`;
+    groups.set(key, [...(groups.get(key) ?? []), reported]);
+  }
+  return [...groups.values()].flatMap((group) => {
+    const { product = "", version = "" } = group[0] ?? {};
+    const range = support.products[product]?.[use];
+    if (range !== undefined && isInRange(version, range)) return [];
+    const [oldest, newest] = range ?? ["?", "?"];
+    const members = group.map(({ member }) => member).join(", ");
+    return [{ facts: { members, product, version, oldest, newest }, evidence: group.map(({ evidence }) => evidence) }];
+  });
+}
+
+/** Why no version-dependent recovery can be planned; empty if the versions allow them. */
+export function listVersionBlockers<S>(support: VersionSupport<S>, snapshot: S): readonly Sentence[] {
+  if (support.reported(snapshot).length === 0) return [sentence("discover/version-unknown")];
+  return findOutOfRange(support, snapshot, "recovers").map(({ facts }) =>
+    sentence("discover/version-not-recovered", facts),
+  );
+}
+
+/** A version that is read but not recovered is no finding: the cluster is healthy, and the recoveries and the preflight check say so. */
+export function createVersionRule<S>(support: VersionSupport<S>) {
+  return {
+    code: "discover/VersionUnsupported",
+    level: "watch",
+    find: (snapshot: S) =>
+      findOutOfRange(support, snapshot, "reads").map(({ facts, evidence }) => ({
+        subject: { kind: "object", object: `${facts.product} ${facts.version}`, member: facts.members } as const,
+        facts,
+        evidence,
+      })),
+  } as const;
+}
+
+interface Gated<S> {
+  readonly action: string;
+  targets(snapshot: S): readonly { readonly target: string; readonly objections: readonly Sentence[] }[];
+  objections(snapshot: S): readonly Sentence[];
+}
+
+/**
+ * Adds the version blockers to a recovery: once if they apply to all of its targets, otherwise to each target they apply to. An unknown
+ * version usually follows from servers being down, so it is named only if the engine has no better reason to refuse.
+ */
+export function gateByVersion<S, R extends Gated<S>>(support: VersionSupport<S>, recovery: R): R {
+  const isDependent = (snapshot: S, { target }: { readonly target: string }): boolean =>
+    !support.isVersionIndependent(recovery.action, target, snapshot);
+  const isUnknown = (snapshot: S): boolean => support.reported(snapshot).length === 0;
+  return {
+    ...recovery,
+    objections: (snapshot: S) => {
+      const blockers = isUnknown(snapshot) ? [] : listVersionBlockers(support, snapshot);
+      const targets = blockers.length === 0 ? [] : recovery.targets(snapshot);
+      const blocksAll = targets.length > 0 && targets.every((target) => isDependent(snapshot, target));
+      return [...(blocksAll ? blockers : []), ...recovery.objections(snapshot)];
+    },
+    targets: (snapshot: S) => {
+      const blockers = listVersionBlockers(support, snapshot);
+      const targets = recovery.targets(snapshot);
+      if (blockers.length === 0) return targets;
+      const unknown = isUnknown(snapshot);
+      const isRefusedAsWhole = unknown
+        ? recovery.objections(snapshot).length > 0
+        : targets.every((target) => isDependent(snapshot, target));
+      if (isRefusedAsWhole) return targets;
+      return targets.map((target) =>
+        isDependent(snapshot, target) && !(unknown && target.objections.length > 0)
+          ? { ...target, objections: [...blockers, ...target.objections] }
+          : target,
+      );
+    },
+  };
+}

@@ -1,0 +1,17 @@
+import type { VersionSupport } from "../shared/versions";
+import { serverIn, type EnsembleSnapshot } from "./snapshot";
+
+export const zookeeperVersions: VersionSupport<EnsembleSnapshot> = {
+  products: { ZooKeeper: { reads: ["3.4", "3.9"], recovers: ["3.4", "3.9"] } },
+  reported: ({ servers }) =>
+    servers.flatMap(({ member, srvr, measured }) => {
+      const reading = srvr.kind === "value" ? srvr : measured;
+      return reading.kind === "value" && reading.value.version !== ""
+        ? [{ member, product: "ZooKeeper", version: reading.value.version, evidence: reading.evidence.id }]
+        : [];
+    }),
+  // Without a quorum no server reports its version. Restarting a server that serves no clients only controls its process.
+  isVersionIndependent: (action, target, snapshot) =>
+    action === "zookeeper/restart-server" &&
+    ["stopped", "hung", "waiting"].includes(serverIn(snapshot, target)?.standing.kind ?? ""),
+};
