@@ -26,6 +26,9 @@ export default defineConfig({
           include: ["test/**/*.test.ts", "test/**/*.test.tsx"],
           exclude: [...onRealServers, onTheLab, "node_modules/**"],
           maxWorkers: 2,
+          // Most files import every engine. Sharing the modules loads them once per worker instead of once per file.
+          isolate: false,
+          setupFiles: ["test/setup/property-runs.ts"],
           sequence: { groupOrder: 0 },
         },
       },

@@ -6,6 +6,7 @@ import type { Level } from "../../contract/health";
 import { engines } from "../../main/engine/registry";
 import { replay } from "../engine/case";
 import { assessMembers } from "../engine/judged";
+import { chooseLength } from "../setup/property-runs";
 
 /** How many of these members are on other hosts. */
 type Left = (...members: readonly string[]) => number;
@@ -57,6 +58,6 @@ it("tells of every host of a generated fleet what counting the servers that are 
         expect(Object.fromEntries(told)).toEqual(Object.fromEntries(counted));
       }
     }),
-    { numRuns: 150, seed: 1 },
+    { numRuns: chooseLength({ short: 30, long: 150 }), seed: 1 },
   );
 });

@@ -7,6 +7,7 @@ import type { Step } from "../../main/engine/engine";
 import { engines, hostEngine } from "../../main/engine/registry";
 import { NotThere, ParseError } from "../../main/probe/probe";
 import { siteOf } from "../../main/monitor/gather";
+import { chooseLength } from "../setup/property-runs";
 import { casesOf, casesRoot, neutralRoot, rawFile, readCase, replay } from "./case";
 import { assessCase, judge, type Judged } from "./judged";
 
@@ -52,7 +53,10 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
     const paths = readdirSync(folder, { recursive: true, encoding: "utf8" })
       .map((file) => join(folder, file))
       .filter((file) => statSync(file).isFile())
-      .flatMap((file) => readFileSync(file, "utf8").match(/[^\s"'=]*\/node_modules\//g) ?? []);
+      .map((file) => readFileSync(file, "utf8"))
+      // The pattern is quadratic in the length of a word, so it runs only on files that can match.
+      .filter((text) => text.includes("/node_modules/"))
+      .flatMap((text) => text.match(/[^\s"'=]*\/node_modules\//g) ?? []);
     expect(paths.filter((path) => !path.startsWith(neutralRoot))).toEqual([]);
   });
 
@@ -103,13 +107,14 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
   });
 
   it("reads every recording cut short at any place without a fault of its own", () => {
+    let recordings = 0;
     for (const name of names) {
       for (const { member, probes } of readCase(id, name).members) {
         engine.open((opened) => {
           for (const [probe, { parse }] of Object.entries(opened.probes(siteOf(opened, member)))) {
             if (probes[probe] === undefined || probes[probe].reason !== undefined) continue;
             const raw = readFileSync(rawFile(join(casesRoot, id, name), member.member, probe), "utf8");
-            for (const at of cuts(raw.length)) parseSafely(parse, raw.slice(0, at));
+            for (const at of cuts(raw.length, (recordings += 1))) parseSafely(parse, raw.slice(0, at));
           }
         });
       }
@@ -127,16 +132,28 @@ function expected(engine: string, name: string): Judged | null {
   return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Judged) : null;
 }
 
-/** Every place in a short text; two hundred spread over a long one. */
-function cuts(length: number): readonly number[] {
-  const step = Math.max(1, Math.floor(length / 200));
-  return Array.from({ length: Math.ceil(length / step) }, (_, at) => at * step);
+const cutsPerRecording = chooseLength({ short: 16, long: 200 });
+
+/** Evenly spaced offsets. Recordings of one probe are much alike, so `shift` makes each start at a different offset. */
+function cuts(length: number, shift: number): readonly number[] {
+  const step = Math.max(1, Math.floor(length / cutsPerRecording));
+  const first = (shift * 7_919) % step;
+  return [0, ...Array.from({ length: Math.ceil(length / step) }, (_, at) => first + at * step)];
 }
 
 function parseSafely(parse: (text: string) => unknown, text: string): void {
+  // Most cuts throw, and collecting their stack traces costs as much as parsing them.
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
   try {
     parse(text);
   } catch (error) {
-    if (!(error instanceof ParseError) && !(error instanceof NotThere)) throw error;
+    if (error instanceof ParseError || error instanceof NotThere) return;
+    // A real fault: parse again to throw it with its stack trace.
+    Error.stackTraceLimit = stackTraceLimit;
+    parse(text);
+    throw error;
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
   }
 }

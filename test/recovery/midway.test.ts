@@ -6,8 +6,12 @@ import type { Probes } from "../../main/probe/probe";
 import { RecoveryError } from "../../main/recovery/recovery-error";
 import { clusterOf, desktopIn, journalInMemory, randomFrom, Timeline, type Race, type RacingHost } from "./racing";
 import { readsNothing } from "../fake/reads-nothing";
+import { chooseLength } from "../setup/property-runs";
 
-const rounds = { rough: 10_000, "taken-over": 10_000, "target-only": 2_000 } as const;
+const rounds = chooseLength({
+  short: { rough: 500, "taken-over": 500, "target-only": 200 },
+  long: { rough: 10_000, "taken-over": 10_000, "target-only": 2_000 },
+});
 const hosts = ["h1", "h2", "h3"];
 const cluster = clusterOf(hosts);
 /** Since when a host must be out of reach to count as lost. */
@@ -250,7 +254,7 @@ async function count(
   return ends;
 }
 
-// So many rounds take a minute of a processor of their own, and they may have to share it.
+// Each long run needs about a minute of CPU time, and the machine may be busy.
 describe("a switchover that ends midway, beside another desktop that fails over", { timeout: 900_000 }, () => {
   it(`makes no second primary in ${rounds.rough} rounds, whoever sleeps, dies or loses a host`, async () => {
     const ends = await count("rough", (seed, { mostPrimaries }) => expect([seed, mostPrimaries]).toEqual([seed, 1]));

@@ -5,6 +5,7 @@ import type { Performed } from "../../main/recovery/ports";
 import { canMove, wasSent } from "../../main/recovery/run-state";
 import { Killed } from "../fake/fake-journal";
 import { type Fault, type FakeStep } from "../fake/fake-service";
+import { chooseLength } from "../setup/property-runs";
 import { world, type Standing, type World } from "./world";
 
 /** One thing that may happen next. `answer` ends a send that is under way. */
@@ -256,10 +257,12 @@ async function walk(
   let orders = 0;
   for (let at = 0; at < limits.depth && level.length > 0; at += 1) {
     const next: Path[] = [];
-    for (const path of level)
-      for (const event of [...others, ...answers]) {
-        const table = await layAt(steps, path);
-        if (!isPossible(table, event, limits)) continue;
+    for (const path of level) {
+      // Replaying a path is the main cost, so it is replayed only for the events that can follow it.
+      const first = await layAt(steps, path);
+      const events = [...others, ...answers].filter((event) => isPossible(first, event, limits));
+      for (const event of events) {
+        const table = event === events[0] ? first : await layAt(steps, path);
         const said = sayingsOf(table);
         await happen(table, event);
         orders += 1;
@@ -271,6 +274,7 @@ async function walk(
         known.add(key);
         next.push(pathOn(table, path, event));
       }
+    }
     level = next;
   }
   return { orders, states: known.size, found: [] };
@@ -284,7 +288,7 @@ const both: readonly FakeStep[] = [
 describe("every order of approve, answer, stop, kill, settle, acknowledge and undo", () => {
   it.each([
     { depth: 12, approvals: 1, undos: 2 },
-    { depth: 12, approvals: 2, undos: 2 },
+    { depth: chooseLength({ short: 7, long: 12 }), approvals: 2, undos: 2 },
   ])(
     "$depth events deep, $approvals approvals, $undos undos: no step is sent twice, evidence alone leads out of doubt, nothing is said that is not so",
     { timeout: 900_000 },

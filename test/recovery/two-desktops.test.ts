@@ -5,8 +5,9 @@ import type { Probes } from "../../main/probe/probe";
 import { RecoveryError } from "../../main/recovery/recovery-error";
 import { clusterOf, desktopIn, randomFrom, Timeline, type Race, type RacingHost } from "./racing";
 import { readsNothing } from "../fake/reads-nothing";
+import { chooseLength } from "../setup/property-runs";
 
-const rounds = 10_000;
+const rounds = chooseLength({ short: 1_000, long: 10_000 });
 const hosts = ["h1", "h2", "h3"];
 const failover = "fake/failover";
 
