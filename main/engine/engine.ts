@@ -179,10 +179,18 @@ export type Doubt = DoubtfulDetection & { readonly cannotTell: Sentence };
 
 /** What a step of a recovery sends. */
 export type Effect =
-  | { readonly kind: "run"; readonly command: Command }
+  | { readonly kind: "run"; readonly command: Command; readonly secretInput?: SecretInput }
   | SentCall
   /** One after the other, each sent when the one before has succeeded. */
   | { readonly kind: "calls"; readonly calls: readonly [SentCall, ...SentCall[]] };
+/**
+ * A secret that a command needs and that no plan or journal may contain. The query runs just before the command is sent. It returns one row
+ * with the column `secret`, whose text goes in front of the command's standard input.
+ */
+export interface SecretInput {
+  readonly node: string;
+  readonly call: PostgresCall;
+}
 export type SentCall = PostgresCall | RedisCall | HttpCall | KafkaCall | HadoopCall;
 
 /**

@@ -7,7 +7,7 @@ import type { KafkaRequest, Wanted } from "./wire/kafka/codec";
 /** What is put to a node. Every form can be shown as text (`showAsk`), so that a figure can be traced to it. */
 export type Ask =
   /** A constant script of shell builtins for the long-lived sh: starts no process. */
-  | { readonly kind: "read"; readonly script: string }
+  | { readonly kind: "read"; readonly script: string; readonly runAs?: string }
   /** Starts a process; never for a routine read. */
   | { readonly kind: "run"; readonly command: Command }
   | Call;

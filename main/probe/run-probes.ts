@@ -161,7 +161,7 @@ async function put(parts: TakeParts, access: NodeAccess, probe: Probe<unknown>):
   const ask: Ask = probe.ask;
   switch (ask.kind) {
     case "read": {
-      const output = await access.read(ask.script, limits);
+      const output = await access.read(ask.script, ask.runAs === undefined ? limits : { ...limits, runAs: ask.runAs });
       return whole(output.stdout, output.droppedBytes, access.node);
     }
     case "run": {

@@ -1,12 +1,13 @@
-import type { Effect, SentCall } from "../engine/engine";
+import type { Effect, SecretInput, SentCall } from "../engine/engine";
 import { sentence, type Sentence } from "../../contract/sentence";
 import type { Clock } from "../clock";
 import type { Performed, Performer } from "./ports";
-import type { Access, NodeAccess } from "../ssh/access";
+import type { Access, Command, NodeAccess } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";
 import { isAlive } from "./lease";
 import { leaseAsk } from "./perform-lease";
 import { performDurably, recallDurably, type DurableParts } from "./perform-durably";
+import { NotThere } from "../probe/probe";
 import { reasonOf } from "../probe/run-probes";
 import { WireError } from "../probe/wire-error";
 import { errorOf, parseRedisReply } from "../probe/parse/redis-reply";
@@ -14,6 +15,8 @@ import { parseHttpAnswer } from "../probe/parse/http-answer";
 import { recipientOf, showCall } from "../probe/show-ask";
 import { OutcomeUnknown } from "../probe/wire/service-login";
 import { type Wire } from "../probe/wire/wire";
+
+const secretTimeoutMs = 10_000;
 
 /** Sends what changes a node: once, exactly as shown, and says honestly what became of it. */
 export function createPerformer(parts: {
@@ -32,7 +35,10 @@ export function createPerformer(parts: {
     switch (effect.kind) {
       case "run": {
         const line = parts.access.node(node).shown(effect.command);
-        return effect.command.stdin === undefined ? line : `${line} <<'END'\n${effect.command.stdin}\nEND`;
+        const { secretInput } = effect;
+        const secret =
+          secretInput === undefined ? "" : `[secret read from ${secretInput.node}: ${recipientOf(secretInput.call)}]\n`;
+        return effect.command.stdin === undefined ? line : `${line} <<'END'\n${secret}${effect.command.stdin}\nEND`;
       }
       case "postgres":
       case "redis":
@@ -63,20 +69,36 @@ export function createPerformer(parts: {
     },
     perform: async (id, { node, reachedAs, shown, deadlineMs, reboots }, effect, leaseId, latestAt) => {
       const access = parts.access.node(node).by(reachedAs);
+      let secret = "";
       try {
         await access.ready();
+        if (effect.kind === "run" && effect.secretInput !== undefined) secret = await fetchSecret(effect.secretInput);
         if (show(node, effect) !== shown) return { kind: "not-sent", reason: sentence("probe/not-as-shown", { node }) };
         refuseLate(node, latestAt);
       } catch (error) {
         return { kind: "not-sent", reason: reasonOf(error, node) };
       }
       return effect.kind === "run"
-        ? performDurably(durable(access, reboots), id, effect.command, deadlineMs, leaseAsk("keep", leaseId))
+        ? performDurably(
+            durable(access, reboots),
+            id,
+            prependInput(effect.command, secret),
+            deadlineMs,
+            leaseAsk("keep", leaseId),
+          )
         : callOn(access, effect, deadlineMs, leaseId, latestAt);
     },
     recall: (id, { node, reachedAs, reboots }, withinMs) =>
       recallDurably(durable(parts.access.node(node).by(reachedAs), reboots), id, withinMs),
   };
+
+  async function fetchSecret({ node, call }: SecretInput): Promise<string> {
+    const answer = await parts.wire.call(parts.access.node(node), call, secretTimeoutMs);
+    // No ParseError here: it would quote the answer.
+    const [row] = JSON.parse(answer) as readonly { readonly secret?: string | null }[];
+    if (typeof row?.secret !== "string") throw new NotThere(sentence("probe/secret-missing", { node }));
+    return `${row.secret}\n`;
+  }
 
   function refuseLate(node: string, latestAt: number): void {
     if (parts.clock.nowMs() > latestAt) throw new SshError("too-late", node);
@@ -129,6 +151,10 @@ export function createPerformer(parts: {
       return { kind: "unknown", reason: reasonOf(error, node) };
     }
   }
+}
+
+function prependInput(command: Command, text: string): Command {
+  return text === "" ? command : { ...command, stdin: `${text}${command.stdin ?? ""}` };
 }
 
 /** What an answer itself says went wrong; a service that answers an error has answered. */

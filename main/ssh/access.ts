@@ -116,7 +116,22 @@ export type DialTarget =
   /** The address is resolved on the node's side; services often bind the network card, not loopback. */
   | { readonly kind: "tcp"; readonly host: string; readonly port: number }
   /** A Unix socket, where the server sees the login's own account. */
-  | { readonly kind: "socket"; readonly path: string };
+  | { readonly kind: "socket"; readonly path: string; readonly relay?: SocketRelay };
+
+/** Opens a Unix socket as another account than the login's, which peer authentication needs, or inside a container. */
+export interface SocketRelay {
+  readonly runAs: string;
+  /**
+   * A script of builtins that prints the server's root directory: `/`, or `/proc/PID/root` for a container. It prints nothing while the
+   * server is down, and no relay is started then.
+   */
+  readonly locate: string;
+}
+
+export interface ReadOptions extends Limits {
+  /** Reads in a persistent shell of this account, started once through sudo. A root login reads as itself. */
+  readonly runAs?: string;
+}
 
 export type LinkState =
   | { readonly state: "idle" }
@@ -160,7 +175,7 @@ export interface NodeAccess {
    * Runs a script of POSIX shell builtins in the node's one long-lived sh and gives its output.
    * Only for constant scripts that read: no process is started on the node. The script must not exit, cd or set options.
    */
-  read(script: string, limits: Limits): Promise<Output>;
+  read(script: string, options: ReadOptions): Promise<Output>;
   /** Starts a process that only reads. Resolves with the ending, also when none was seen. */
   run(command: Command, limits: Limits): Promise<Output>;
   /**

@@ -3,6 +3,7 @@ import type { Sentence } from "../../contract/sentence";
 import type { Clock } from "../clock";
 import type { Command, DurableState, LeaseAsk, LeaseState, Limits, LinkState, NodeAccess, Output } from "./access";
 import { createBackoff } from "./backoff";
+import { createAccountShells, type AccountShells } from "./shell/account-shells";
 import { askScript, baseOf, claimScript, readRoom, readState, roomScript } from "./shell/durable-run";
 import { commandLine, framedRun, needsSudo } from "./shell/launch";
 import { leaseScript, readLease } from "./shell/lease";
@@ -62,6 +63,7 @@ const identityScript = `while read -r key first rest; do case $key in Uid:) echo
 interface Made {
   readonly connection: Connection;
   readonly sessions: Sessions;
+  readonly accounts: AccountShells;
   /** Open ones; what they carry may change the cluster. */
   readonly streams: Set<Duplex>;
   /** What is due when the last of them has closed. */
@@ -125,7 +127,8 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
         else renew();
       };
       const sessions = createSessions(connection, { ...parts, abandoned, endings, onExhausted }, places);
-      const opened: Made = (made = { connection, sessions, streams: new Set(), whenQuiet: null });
+      const accounts = createAccountShells({ ...parts, connection, sessions, login: known });
+      const opened: Made = (made = { connection, sessions, accounts, streams: new Set(), whenQuiet: null });
       if (closed) throw new SshError("closed", parts.node);
       current = made;
       connection.onLost((error) => lose(opened, error));
@@ -269,6 +272,15 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
     return made;
   }
 
+  /** The deadline is not running while sudo waits for a password, so `within` covers the connection alone. */
+  async function openAccounts(openBy: Open, deadlineMs: number): Promise<AccountShells> {
+    const { accounts } = await within(parts.node, deadlineMs, async () => {
+      await opening;
+      return openBy();
+    });
+    return accounts;
+  }
+
   function accessBy(openBy: Open): NodeAccess {
     return {
       node: parts.node,
@@ -280,12 +292,14 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
       login: () => current?.connection.login ?? null,
       by: (way) => accessBy(() => openOnly(way)),
       ready: async () => void (await openBy()),
-      read: (script, limits) =>
-        within(parts.node, limits.deadlineMs, async (signal) => {
-          const { sessions } = await openBy();
-          signal.throwIfAborted();
-          return sessions.read(script, limits);
-        }),
+      read: (script, { runAs, ...limits }) =>
+        runAs !== undefined
+          ? openAccounts(openBy, limits.deadlineMs).then((accounts) => accounts.read(runAs, script, limits))
+          : within(parts.node, limits.deadlineMs, async (signal) => {
+              const { sessions } = await openBy();
+              signal.throwIfAborted();
+              return sessions.read(script, limits);
+            }),
       shown: (command) => commandLine(command, known()),
       run: (command, limits) => run(openBy, command, limits),
       runDurably: (id, command, limits, held) => runDurably(openBy, id, command, limits, held),
@@ -294,23 +308,25 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
       reattach: (id) => ask(openBy, "report", id),
       withdraw: (id) => ask(openBy, "withdraw", id),
       cancel: (id) => ask(openBy, "cancel", id),
-      dial: (target, limits) =>
-        within(
-          parts.node,
-          limits.deadlineMs,
-          async () => {
-            const made = await openBy();
-            const stream = await made.connection.dial(target, limits.deadlineMs);
-            made.streams.add(stream);
-            stream.once("close", () => {
-              made.streams.delete(stream);
-              if (made.streams.size === 0) made.whenQuiet?.();
-            });
-            return stream;
-          },
-          // A stream that nobody listens to would end this process with its error when the link is lost.
-          (late) => void late.destroy(),
-        ),
+      dial: async (target, limits) =>
+        target.kind === "socket" && target.relay !== undefined
+          ? (await openAccounts(openBy, limits.deadlineMs)).dial(target.path, target.relay, limits.deadlineMs)
+          : within(
+              parts.node,
+              limits.deadlineMs,
+              async () => {
+                const made = await openBy();
+                const stream = await made.connection.dial(target, limits.deadlineMs);
+                made.streams.add(stream);
+                stream.once("close", () => {
+                  made.streams.delete(stream);
+                  if (made.streams.size === 0) made.whenQuiet?.();
+                });
+                return stream;
+              },
+              // A stream that nobody listens to would end this process with its error when the link is lost.
+              (late) => void late.destroy(),
+            ),
     };
   }
 
@@ -318,7 +334,10 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
   return {
     ...anyWay,
     // The usual read costs no promise and no timer more than the shell's own.
-    read: (script, limits) => (current === null ? anyWay.read(script, limits) : current.sessions.read(script, limits)),
+    read: (script, limits) =>
+      current === null || limits.runAs !== undefined
+        ? anyWay.read(script, limits)
+        : current.sessions.read(script, limits),
     revalidate: async () => {
       failures = 0;
       retryAtMs = 0;
@@ -337,7 +356,10 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
         retryAtMs = 0;
       }
     },
-    retryNow: () => (retryAtMs = 0),
+    retryNow: () => {
+      retryAtMs = 0;
+      current?.accounts.forgetRefusals();
+    },
     close: () => {
       closed = true;
       unwanted.abort();

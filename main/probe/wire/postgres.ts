@@ -57,16 +57,15 @@ export function createPostgresWire(passwords: PasswordSource): PostgresWire {
     call: async (access, { login, statement, endsSession }, deadlineMs, maxBytes, mayLeave) => {
       const key = JSON.stringify([access.node, login]);
       for (;;) {
-        const startedAt = performance.now();
         const opened =
           endsSession === true
             ? openSession(access, login, deadlineMs, passwords)
             : sessionOf(key, access, login, deadlineMs);
         const session = await opened;
-        const leftMs = deadlineMs - (performance.now() - startedAt);
+        // Connecting has its own deadline, and may have waited for the operator to type a password.
         const answer = session.last.then(() => {
           mayLeave();
-          return ask(session, access.node, statement, leftMs, maxBytes);
+          return ask(session, access.node, statement, deadlineMs, maxBytes);
         });
         session.last = answer.catch(() => undefined);
         try {

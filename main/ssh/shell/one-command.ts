@@ -100,8 +100,8 @@ export function endingOf(code: number): Ending {
 }
 
 /** Sees the prompt in the bytes of stderr, however they are cut, and answers it; the deadline stands still while a person thinks. */
-function promptWatch(
-  parts: ConversationParts,
+export function promptWatch(
+  parts: Pick<ConversationParts, "nonce" | "password">,
   channel: ShellChannel,
   timeout: { pause(): void; resume(): void },
 ): (chunk: Buffer) => void {

@@ -1,0 +1,86 @@
+import type { Command } from "../access";
+import { createPausableTimeout } from "../built-in/pausable-timeout";
+import { SshError } from "../ssh-error";
+import type { ShellChannel } from "../transport";
+import { commandLine, environment, needsSudo } from "./launch";
+import { promptWatch } from "./one-command";
+import { listingOf, promptOf, ticketFunction } from "./sudo";
+
+/** The only command that sudoers must allow for reading as another account. */
+export function buildShellCommand(runAs: string): Command {
+  return { argv: ["/bin/sh", "-s"], runAs };
+}
+
+/**
+ * Hands a launcher's input to a shell of another account, and prints `nonce` when that input may be written. The launcher stays as the
+ * parent of sudo, because a ticket without a terminal belongs to the parent process.
+ */
+export function buildAccountScript(
+  runAs: string,
+  login: { readonly account: string; readonly isRoot: boolean },
+  nonce: string,
+): string {
+  const command = buildShellCommand(runAs);
+  const line = commandLine(command, login);
+  const ticket = needsSudo(command, login)
+    ? `exec 3<&0 4>&2; ${line} </dev/null 2>/dev/null || ek_ticket ${nonce} ${listingOf(command)} ||
+ { printf '%s\\n' "$said" >&2; exit 1; }; exec 3<&- 4>&-; `
+    : "";
+  return `${environment}\ncd /\n${ticketFunction}\n{ ${ticket}printf '\\n%s\\n' ${nonce}; ${line}; exit "$?"; }\n`;
+}
+
+export interface Handshake {
+  readonly node: string;
+  readonly script: string;
+  /** The script prints this on a line of its own when it has succeeded. */
+  readonly nonce: string;
+  readonly deadlineMs: number;
+  /** Builds the error for a script that exits without the mark. */
+  readonly explain: (stderr: string) => SshError;
+  /** Answers sudo's prompt. The deadline is suspended while the operator types. */
+  readonly password?: (attempt: number) => Promise<string | null>;
+}
+
+const keptOutputLength = 2_000;
+
+/** Sends a script and waits for its mark. The channel is then paused, with everything after the mark unread; on failure it is closed. */
+export function shakeHands(channel: ShellChannel, handshake: Handshake): Promise<void> {
+  const { node, script, nonce, deadlineMs, explain, password } = handshake;
+  const mark = Buffer.from(`\n${nonce}\n`);
+  let stdout = Buffer.alloc(0);
+  let stderr = "";
+  return new Promise((resolve, reject) => {
+    const timeout = createPausableTimeout(deadlineMs, () => fail(new SshError("deadline", node, { deadlineMs })));
+    const answerPrompt = promptWatch({ nonce, ...(password && { password }) }, channel, timeout);
+    const onStderr = (chunk: Buffer): void => {
+      stderr = (stderr + chunk.toString("utf8")).slice(-keptOutputLength);
+      answerPrompt(chunk);
+    };
+    const onStdout = (chunk: Buffer): void => {
+      stdout = Buffer.concat([stdout.subarray(-mark.length), chunk]);
+      const at = stdout.indexOf(mark);
+      if (at < 0) return;
+      channel.pause();
+      detach();
+      if (at + mark.length < stdout.length) channel.unshift(stdout.subarray(at + mark.length));
+      resolve();
+    };
+    const onClose = (): void => fail(explain(stderr.replaceAll(promptOf(nonce), "")));
+    function detach(): void {
+      timeout.stop();
+      channel.off("data", onStdout).off("close", onClose);
+      channel.stderr.off("data", onStderr);
+    }
+    function fail(error: SshError): void {
+      detach();
+      channel.close();
+      reject(error);
+    }
+    channel.on("data", onStdout).on("close", onClose);
+    // Stays attached: an error between two owners of the channel would otherwise be uncaught.
+    channel.on("error", (error: Error) => fail(new SshError("link-lost", node, { problem: error.message })));
+    channel.stderr.on("data", onStderr);
+    channel.resume();
+    channel.write(script);
+  });
+}

@@ -1,0 +1,154 @@
+import type { Duplex } from "node:stream";
+import type { Clock } from "../../clock";
+import type { Limits, Output, SocketRelay } from "../access";
+import { TunnelSocket } from "../built-in/tunnel";
+import { SshError } from "../ssh-error";
+import type { Connection, ShellChannel } from "../transport";
+import { within } from "../within";
+import { buildAccountScript, buildShellCommand, shakeHands } from "./account-channel";
+import { needsSudo } from "./launch";
+import type { Sessions } from "./sessions";
+import { createShellWorker, NeverSent, type ShellWorker } from "./shell-worker";
+import { buildRelayScript } from "./socket-relay";
+import { sudoError, type SudoPasswords } from "./sudo";
+
+/** Long-lived processes of other accounts on one connection, so that a poll runs neither sudo nor anything else. */
+export interface AccountShells {
+  /** Runs a script of builtins in the account's persistent shell. Root and the account itself use the login's own shell. */
+  read(runAs: string, script: string, limits: Limits): Promise<Output>;
+  /** Connects to a Unix socket as the account, through a relay that lives as long as the stream. */
+  dial(path: string, relay: SocketRelay, deadlineMs: number): Promise<Duplex>;
+  /** Lets the next request try sudo again without waiting for the retry interval. */
+  forgetRefusals(): void;
+}
+
+export interface AccountShellDeps {
+  readonly node: string;
+  readonly clock: Clock;
+  readonly newNonce: () => string;
+  readonly sudo: SudoPasswords;
+  readonly connection: Connection;
+  readonly sessions: Sessions;
+  readonly login: () => { readonly account: string; readonly isRoot: boolean };
+}
+
+const startTimeoutMs = 20_000;
+/** sudo logs every refusal and may mail it to root, so a refusal is not repeated at each poll. */
+const refusalRetryMs = 300_000;
+/** Sessions left for commands: a recovery needs one for its lease and one for its step. */
+const reservedSessions = 2;
+
+export function createAccountShells(deps: AccountShellDeps): AccountShells {
+  const { node, clock, sessions } = deps;
+  const workers = new Map<string, ShellWorker>();
+  const starting = new Map<string, Promise<ShellWorker>>();
+  const refusals = new Map<string, { readonly error: SshError; readonly untilMs: number }>();
+  let heldSessions = 0;
+
+  deps.connection.onLost((error) => workers.forEach((worker) => worker.close(error)));
+
+  async function openSession(): Promise<ShellChannel> {
+    // The login's own shell holds one more.
+    if (heldSessions + 1 + reservedSessions >= sessions.places)
+      throw new SshError("channel-refused", node, { problem: "ssh/sessions-reserved" });
+    heldSessions += 1;
+    try {
+      const channel = await within(
+        node,
+        startTimeoutMs,
+        (signal) => sessions.open(signal),
+        (late) => late.close(),
+      );
+      return channel.once("close", () => (heldSessions -= 1));
+    } catch (error) {
+      heldSessions -= 1;
+      throw error;
+    }
+  }
+
+  async function openShellAs(runAs: string): Promise<ShellChannel> {
+    const refusal = refusals.get(runAs);
+    if (refusal !== undefined && clock.monotonicMs() < refusal.untilMs) throw refusal.error;
+    const login = deps.login();
+    const channel = await openSession();
+    const nonce = deps.newNonce();
+    const typed = { wasAsked: false };
+    try {
+      await shakeHands(channel, {
+        node,
+        nonce,
+        script: buildAccountScript(runAs, login, nonce),
+        deadlineMs: startTimeoutMs,
+        explain: (stderr) =>
+          stderr.trim() === ""
+            ? new SshError("link-lost", node, { problem: "ssh/connection-closed" })
+            : sudoError(node, login.account, buildShellCommand(runAs), stderr),
+        password: (attempt) => {
+          typed.wasAsked = true;
+          return deps.sudo.password(node, login.account, attempt);
+        },
+      });
+    } catch (error) {
+      if (error instanceof SshError && error.kind.startsWith("sudo-")) {
+        refusals.set(runAs, { error, untilMs: clock.monotonicMs() + refusalRetryMs });
+        if (error.kind === "sudo-password-wrong") deps.sudo.judge(node, login.account, false);
+      }
+      throw error;
+    }
+    if (typed.wasAsked) deps.sudo.judge(node, login.account, true);
+    return channel;
+  }
+
+  async function startWorker(runAs: string): Promise<ShellWorker> {
+    const channel = await openShellAs(runAs);
+    // The login may not signal another account's shell. A shell that hangs exits at its closed input once its read returns.
+    const worker = createShellWorker(channel, { ...deps, onIdle: () => undefined, onAbandoned: () => undefined });
+    channel.resume();
+    workers.set(runAs, worker);
+    return worker;
+  }
+
+  function getWorker(runAs: string): Promise<ShellWorker> {
+    const worker = workers.get(runAs);
+    if (worker?.isUsable === true) return Promise.resolve(worker);
+    const started = starting.get(runAs) ?? startWorker(runAs).finally(() => starting.delete(runAs));
+    starting.set(runAs, started);
+    return started;
+  }
+
+  async function read(runAs: string, script: string, limits: Limits): Promise<Output> {
+    if (!needsSudo(buildShellCommand(runAs), deps.login())) return sessions.read(script, limits);
+    for (;;) {
+      try {
+        return await (await getWorker(runAs)).read(script, limits);
+      } catch (error) {
+        if (!(error instanceof NeverSent)) throw error;
+      }
+    }
+  }
+
+  async function dial(path: string, { runAs, locate }: SocketRelay, deadlineMs: number): Promise<Duplex> {
+    const refuse = (problem: string): SshError => new SshError("dial-refused", node, { target: path, problem });
+    const root = (await read(runAs, locate, { deadlineMs, maxBytes: 4_096 })).stdout.trim();
+    if (root === "") throw refuse("ssh/no-listener");
+    const channel = await openShellAs(runAs);
+    const nonce = deps.newNonce();
+    await shakeHands(channel, {
+      node,
+      nonce,
+      script: buildRelayScript(root, path, nonce),
+      deadlineMs,
+      explain: (stderr) => refuse(stderr.trim().split("\n").at(-1) || "ssh/connection-closed"),
+    });
+    const socket = new TunnelSocket(channel).on("error", () => undefined);
+    socket.once(
+      "close",
+      deps.connection.onLost((error) => socket.lose(error)),
+    );
+    channel.stderr.resume();
+    channel.resume();
+    return socket;
+  }
+
+  return { read, dial, forgetRefusals: () => refusals.clear() };
+}

@@ -1,0 +1,47 @@
+import { quote } from "../quote";
+
+// Each relay takes ROOT PATH MARK, connects to the socket, prints the mark and then copies bytes in both directions.
+// In a container the relay changes its root, because /var/run is an absolute link that would otherwise lead to the host's socket.
+// It then becomes the socket's owner, which is the account that peer authentication admits.
+
+const perlRelay = String.raw`use Socket; my ($root, $path, $mark) = @ARGV;
+if ($root ne "/") { chroot($root) && chdir("/") or die "$!\n"; my @file = stat($path) or die "$!\n"; ($<, $>) = @file[4, 4]; }
+socket(S, AF_UNIX, SOCK_STREAM, 0) && connect(S, sockaddr_un($path)) or die "$!\n";
+syswrite(STDOUT, "\n$mark\n");
+sub copy { my ($from, $to) = @_; sysread($from, my $bytes, 65536) or exit;
+ while (length $bytes) { substr($bytes, 0, syswrite($to, $bytes) || exit) = ""; } }
+my $both = ""; vec($both, $_, 1) = 1 for 0, fileno(S);
+while (select(my $ready = $both, undef, undef, undef) > 0) {
+ copy(\*STDIN, \*S) if vec($ready, 0, 1); copy(\*S, \*STDOUT) if vec($ready, fileno(S), 1); }`;
+
+const pythonRelay = String.raw`import os, select, socket, sys
+root, path, mark = sys.argv[1:]
+try:
+ if root != "/": os.chroot(root); os.chdir("/"); os.setuid(os.stat(path).st_uid)
+ server = socket.socket(socket.AF_UNIX); server.connect(path)
+except EnvironmentError as error: sys.exit(error.strerror)
+os.write(1, ("\n%s\n" % mark).encode())
+while True:
+ for source in select.select([0, server.fileno()], [], [])[0]:
+  data = os.read(source, 65536)
+  if not data: sys.exit()
+  while data: data = data[os.write(1 if source else server.fileno(), data):]`;
+
+/** Debian always has Perl. RHEL 8 has platform-python, RHEL 7 python, and later releases python3. */
+export const relayPrograms = ["perl", "python3", "/usr/libexec/platform-python", "python"] as const;
+
+/**
+ * Replaces a shell with a relay between its standard streams and a Unix socket. The script is one compound command, so the shell has read
+ * all of it before the relay takes over the input.
+ */
+export function buildRelayScript(
+  root: string,
+  path: string,
+  mark: string,
+  programs: readonly string[] = relayPrograms,
+): string {
+  const args = quote([root, path, mark]);
+  return `{ for program in ${quote(programs)}; do command -v "$program" >/dev/null || continue
+ case $program in perl) exec perl -e ${quote([perlRelay])} ${args} ;; *) exec "$program" -c ${quote([pythonRelay])} ${args} ;; esac
+done; echo "neither perl nor python3 is installed" >&2; exit 127; }\n`;
+}
