@@ -53,8 +53,9 @@ async function discovered(): Promise<{ readonly process: HostProcess; readonly s
   const access = {
     node: "k1",
     run: ({ argv: [program, ...words] }: Command) => {
-      said = execFileSync(program, words, { encoding: "utf8" });
-      return Promise.resolve({ stdout: said });
+      const stdout = execFileSync(program, words, { encoding: "utf8" });
+      said += stdout;
+      return Promise.resolve({ stdout });
     },
   } as unknown as NodeAccess;
   const ask = {

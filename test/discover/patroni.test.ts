@@ -71,11 +71,12 @@ function processesOf({ settings }: RecordedMember): readonly HostProcess[] {
 function configurationOf({ storeOn }: RecordedCluster, { node, settings }: RecordedMember): string {
   const own = String(settings.postgresHost);
   return [
-    `file scope|scope: ${String(settings.scope)}`,
-    `file name|name: ${String(settings.name)}`,
-    `file restapi|restapi: {listen: '0.0.0.0:${String(settings.port)}', connect_address: '${own}:${String(settings.port)}'}`,
-    `file postgresql|  connect_address: ${own}:${String(settings.postgresPort)}`,
-    `file postgresql|  data_dir: ${String(settings.dataDirectory)}`,
+    `file scope: ${String(settings.scope)}`,
+    `file name: ${String(settings.name)}`,
+    `file restapi: {listen: '0.0.0.0:${String(settings.port)}', connect_address: '${own}:${String(settings.port)}'}`,
+    "file postgresql:",
+    `file   connect_address: ${own}:${String(settings.postgresPort)}`,
+    `file   data_dir: ${String(settings.dataDirectory)}`,
     ...(storeOn?.(node) ?? []),
   ].join("\n");
 }
@@ -199,9 +200,9 @@ describe("members of Patroni whose REST API answers nobody", () => {
     ...(storeOn && { storeOn }),
   });
   const store = (hostsText: string, namespace: string) => (): readonly string[] => [
-    "file etcd3|etcd3:",
-    `file etcd3|  hosts: ${hostsText}`,
-    `file namespace|namespace: ${namespace}`,
+    "file etcd3:",
+    `file   hosts: ${hostsText}`,
+    `file namespace: ${namespace}`,
   ];
   const everywhere = "198.18.0.41:2379,198.18.0.42:2379,198.18.0.43:2379";
   const apart = [whole, ["t1:8009", "t2:8009"]];

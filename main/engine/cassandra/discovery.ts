@@ -1,6 +1,8 @@
 import { sentence, type Sentence } from "../../../contract/sentence";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovered, Discovery, DiscoveryAsk, HostProcess } from "../engine";
+import { parseFilteredYaml } from "../shared/config-files/yaml";
+import { buildYamlFilter } from "../shared/config-files/yaml-filter";
 import { isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
 import { givenTls, inClearOrTls } from "../shared/tls";
@@ -8,6 +10,21 @@ import { localStatement, parseLocal, parsePeers, peersStatement } from "./answer
 import { cassandraSettings, cqlCall, type CassandraSite } from "./settings";
 
 const mainClass = "org.apache.cassandra.service.CassandraDaemon";
+
+const wantedKeys = {
+  values: [
+    "cluster_name",
+    "native_transport_port",
+    "rpc_address",
+    "listen_address",
+    "broadcast_address",
+    "storage_port",
+    "data_file_directories",
+    "hints_directory",
+    "seeds",
+  ],
+  sections: ["seed_provider", "parameters"],
+};
 
 /**
  * The first of the directories that has a configuration, and of the programs that is there. Of the configuration only lines that are asked
@@ -22,9 +39,7 @@ for file; do
 done
 if [ -z "$found" ] || [ ! -r "$found" ]; then echo closed; exit 0; fi
 echo "configuration $found"
-awk '/^[a-z_]+ *:/ { top = $1; sub(/:.*/, "", top) }
- top ~ /^(cluster_name|native_transport_port|native_transport_port_ssl|rpc_address|listen_address|broadcast_address|storage_port|data_file_directories|hints_directory)$/ { print "file " $0 }
- /^ *-? *seeds *:/ { sub(/^ *-? */, ""); print "file " $0 }' "$found"
+${buildYamlFilter("file", wantedKeys)} <"$found"
 `.trim();
 
 export interface Configured {
@@ -42,32 +57,23 @@ export interface Configured {
  * file cluster_name: 'Test Cluster'
  * file data_file_directories:
  * file     - /var/lib/cassandra/data
- * file seeds: "10.0.0.31,10.0.0.32"
+ * file seed_provider: [{key7: withheld, parameters: [{seeds: "10.0.0.31,10.0.0.32"}]}]
  * ```
  */
 export function parseConfigured(text: string): Configured {
   const lines = text.split("\n");
   const after = (word: string): string | null =>
     lines.find((line) => line.startsWith(`${word} `))?.slice(word.length + 1) ?? null;
-  const bare = (value: string): string => value.replace(/\s+#.*$/, "").replace(/^[\s"']+|[\s"']+$/g, "");
-  const setting = (name: string): string | null => {
-    const line = lines.find((one) => one.startsWith(`file ${name}:`) || one.startsWith(`file ${name} :`));
-    const value = bare(line?.slice(line.indexOf(":") + 1) ?? "");
-    return value === "" ? null : value;
-  };
-  const directories = setting("data_file_directories")
-    ?.replace(/^\[|\]$/g, "")
-    .split(",")[0];
-  const listed = lines.find((line) => /^file\s+- *\//.test(line))?.replace(/^file\s+- */, "");
+  const yaml = parseFilteredYaml("file", text);
   return {
-    file: after("configuration"),
+    file: yaml.isValid ? after("configuration") : null,
     nodetool: after("nodetool") ?? "",
-    seeds: (setting("seeds") ?? "")
+    seeds: (yaml.text("seed_provider", "parameters", "seeds") ?? "")
       .split(",")
-      .map(bare)
+      .map((seed) => seed.trim())
       .filter((seed) => seed !== ""),
-    dataDirectory: bare(directories ?? listed ?? ""),
-    setting,
+    dataDirectory: yaml.text("data_file_directories") ?? "",
+    setting: (name) => yaml.text(name),
   };
 }
 

@@ -2,12 +2,31 @@ import { sentence, type Sentence } from "../../../contract/sentence";
 import { urlOf } from "../../probe/parse/url";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovery, DiscoveryAsk, HostProcess, Discovered } from "../engine";
+import { parseFilteredYaml } from "../shared/config-files/yaml";
+import { buildYamlFilter } from "../shared/config-files/yaml-filter";
 import { foundTogether } from "../shared/found-together";
 import { isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
 import { givenTls, type TlsSettings } from "../shared/tls";
 import { parseMembers, parseStatus, type ListedMember } from "./probes";
 import { gateway, loginOf, type EtcdSite } from "./settings";
+
+const wantedKeys = {
+  values: [
+    "name",
+    "data-dir",
+    "wal-dir",
+    "listen-client-urls",
+    "listen-metrics-urls",
+    "initial-advertise-peer-urls",
+    "initial-cluster",
+    "cert-file",
+    "key-file",
+    "client-cert-auth",
+    "trusted-ca-file",
+  ],
+  sections: ["client-transport-security"],
+};
 
 /**
  * How a process was told its settings, beyond its arguments: the environment where it may be read, else what its unit gives it, and the
@@ -22,7 +41,7 @@ elif [ "$unit" ]; then
   sed -n "s/^\\(ETCD_[A-Z0-9_]*\\)=[\\"']\\{0,1\\}\\([^\\"']*\\)[\\"']\\{0,1\\}$/environment \\1=\\2/p" "$one"
  done
 else echo closed; fi
-[ -z "$file" ] || sed -n 's/^\\([a-z][a-z-]*\\): *[\\"'\\'']\\{0,1\\}\\([^\\"'\\'']*\\)[\\"'\\'']\\{0,1\\} *$/file \\1=\\2/p' "$file" || echo unread
+[ -z "$file" ] || ${buildYamlFilter("file", wantedKeys)} <"$file" || echo unread
 exit 0
 `.trim();
 
@@ -37,7 +56,7 @@ export interface Configured {
  * ```
  * environment ETCD_NAME=e1
  * environment ETCD_LISTEN_CLIENT_URLS=http://10.0.0.61:2379,http://127.0.0.1:2379
- * file data-dir=/var/lib/etcd
+ * file data-dir: /var/lib/etcd
  * ```
  * A file silences arguments and environment; an argument wins over the environment (3.4).
  */
@@ -52,13 +71,16 @@ export function parseConfigured(argv: readonly string[], text: string): Configur
     );
   const given = argumentsOf(argv);
   const environment = pairs("environment");
-  const file = pairs("file");
+  const file = parseFilteredYaml("file", text);
   const isFile = given.has("config-file");
   const named = (name: string): string => `ETCD_${name.toUpperCase().replaceAll("-", "_")}`;
   return {
     by: isFile ? "file" : given.size > 0 ? "arguments" : "environment",
-    isWhole: !lines.includes("closed") && !lines.includes("unread"),
-    setting: (name) => (isFile ? (file.get(name) ?? null) : (given.get(name) ?? environment.get(named(name)) ?? null)),
+    isWhole: !lines.includes("closed") && !lines.includes("unread") && file.isValid,
+    setting: (name) =>
+      isFile
+        ? (file.text(name) ?? file.text("client-transport-security", name))
+        : (given.get(name) ?? environment.get(named(name)) ?? null),
   };
 }
 

@@ -11,8 +11,9 @@ import {
   listOf,
   type HadoopAddress,
   type HadoopConfiguration,
+  isWord,
 } from "../shared/hadoop/configuration";
-import { hadoopDaemons, ownNames, type HadoopDaemon } from "../shared/hadoop/daemons";
+import { hadoopDaemons, ownNames, type HadoopDaemon, listUnreadFiles } from "../shared/hadoop/daemons";
 import { isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
 import { givenTls } from "../shared/tls";
@@ -36,7 +37,20 @@ interface Layout {
   /** Mostly called as the nameservice. */
   readonly journal: string;
   readonly isSecured: boolean;
+  readonly ports: typeof hadoop3Ports;
 }
+
+/** Hadoop 3 moved the default ports out of the ephemeral range (HDFS-9427). */
+const hadoop3Ports = {
+  nameNode: { http: 9870, https: 9871 },
+  secondary: { http: 9868, https: 9869 },
+  dataNode: { http: 9864, https: 9865, data: 9866, ipc: 9867 },
+};
+const hadoop2Ports = {
+  nameNode: { http: 50070, https: 50470 },
+  secondary: { http: 50090, https: 50091 },
+  dataNode: { http: 50075, https: 50475, data: 50010, ipc: 50020 },
+};
 
 /**
  * ```
@@ -44,11 +58,12 @@ interface Layout {
  * dfs.namenode.shared.edits.dir = qjournal://n1:8485;n2:8485;n3:8485/lab
  * ```
  */
-export function layoutOf({ setting }: HadoopConfiguration): Layout {
+export function layoutOf({ setting }: HadoopConfiguration, isHadoop2 = false): Layout {
+  const ports = isHadoop2 ? hadoop2Ports : hadoop3Ports;
   const nameservices = listOf(setting("dfs.internal.nameservices") ?? setting("dfs.nameservices") ?? "");
   const [nameservice = ""] = nameservices;
-  const isSecured = setting("dfs.http.policy") === "HTTPS_ONLY";
-  const [web, webPort] = isSecured ? ["https", 9871] : ["http", 9870];
+  const isSecured = isWord(setting("dfs.http.policy"), "HTTPS_ONLY");
+  const [web, webPort] = isSecured ? ["https", ports.nameNode.https] : ["http", ports.nameNode.http];
   const fileSystem = /^hdfs:\/\/([^/]+)/.exec(setting("fs.defaultFS") ?? "")?.[1] ?? "";
   const ids = nameservice === "" ? [] : listOf(setting(`dfs.ha.namenodes.${nameservice}`) ?? "");
   const nameNodes = (ids.length === 0 ? [""] : ids).map((id): ConfiguredNameNode => {
@@ -71,6 +86,7 @@ export function layoutOf({ setting }: HadoopConfiguration): Layout {
     journalNodes: (journals?.split(";") ?? []).map((one) => addressIn(one, 8485)),
     journal,
     isSecured,
+    ports,
   };
 }
 
@@ -85,7 +101,7 @@ export const hdfsDiscovery: Discovery = {
 async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemon): Promise<Discovered> {
   const { configuration, process } = daemon;
   const kind = kindIn(process.argv);
-  const layout = layoutOf(configuration);
+  const layout = layoutOf(configuration, daemon.isHadoop2);
   const nothing = (problem: Sentence): Discovered => ({ members: [], peers: [], problems: [problem] });
   if (layout.nameNodes.length === 0) return nothing(sentence("hdfs/configuration-closed", { node: access.node }));
   if (layout.nameservice === null) return nothing(sentence("hdfs/several-nameservices", { node: access.node }));
@@ -106,7 +122,7 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
     journalNodes: journalNodes.map(addressText).join(","),
     journal: layout.journal,
     replication: Number(configuration.setting("dfs.replication") ?? hdfsSettings.replication.default),
-    kerberos: configuration.setting("hadoop.security.authentication") === "kerberos",
+    kerberos: isWord(configuration.setting("hadoop.security.authentication"), "kerberos"),
     ...failoverSettings(configuration, nameservice),
     deadAfterMs: deadAfterMsIn(configuration),
     configurationDirectory: daemon.configurationDirectory,
@@ -135,7 +151,7 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
       },
     ],
     peers: [...configuredPeers, ...told.peers].map((names) => ({ names })),
-    problems: told.problems,
+    problems: [...listUnreadFiles("hdfs", access.node, daemon), ...told.problems],
   };
 }
 
@@ -204,7 +220,7 @@ type Listening = Pick<HdfsSite["settings"], "host" | "port" | "httpPort" | "name
 function listensAt(
   kind: DaemonKind,
   { setting }: HadoopConfiguration,
-  { nameNodes, journalNodes, isSecured }: Layout,
+  { nameNodes, journalNodes, isSecured, ports }: Layout,
   own: readonly string[],
   node: string,
 ): Listening {
@@ -233,9 +249,9 @@ function listensAt(
       return { host: dialled(host), port, httpPort, name: addressText(known), nameNodeId: "" };
     }
     case "datanode": {
-      const { host, port } = at("dfs.datanode.ipc.address", 9867);
-      const { port: httpPort } = at(`dfs.datanode.${web}.address`, isSecured ? 9865 : 9864);
-      const data = at("dfs.datanode.address", 9866);
+      const { host, port } = at("dfs.datanode.ipc.address", ports.dataNode.ipc);
+      const { port: httpPort } = at(`dfs.datanode.${web}.address`, ports.dataNode[web]);
+      const data = at("dfs.datanode.address", ports.dataNode.data);
       return {
         host: dialled(host),
         port,

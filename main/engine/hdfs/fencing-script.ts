@@ -1,24 +1,9 @@
 import { quote } from "../../ssh/quote";
 import { listOf } from "../shared/hadoop/configuration";
+import { defineSiteFilter } from "../shared/hadoop/site-filter";
 import type { HdfsSite } from "./settings";
 
-/** Of a fencing command in `$line` the program alone stays. */
-const dropArguments = ` case $line in *"shell("*)
-  rest=\${line#*"shell("} inner=\${rest%%")</value>"*}; [ "$inner" != "$rest" ] || inner=\${rest%")"*}
-  case $inner in *" "*) line="\${line%%"shell("*}shell(\${inner%% *} ...\${rest#"$inner"}" ;; esac ;;
- esac`;
-
-/** core-site.xml holds the keys of object stores and the passwords of directories: only the properties that are wanted leave the host. */
-const printWanted = ` while [ "$line" ]; do
-  if [ "$comment" ]; then case $line in *"-->"*) line=\${line#*"-->"} comment= ;; *) line= ;; esac
-  else block=$block\${line%%"<!--"*}; case $line in *"<!--"*) line=\${line#*"<!--"} comment=1 ;; *) line= ;; esac; fi
- done
- while case $block in *"</property>"*) ;; *) false ;; esac; do
-  one=\${block%%"</property>"*} block=\${block#*"</property>"}
-  case $one in *"<name>dfs.ha."*|*"<name>dfs.namenode.handler.count"*) printf '%s</property>\\n' "$one" ;; esac
- done
- block="$block
-"`;
+const wantedSettings = ["dfs.ha.fencing.*", "dfs.ha.automatic-failover.enabled*", "dfs.namenode.handler.count"];
 
 /** Where sshd may take keys from beside the account's own files. */
 const keySources = `for file in /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf; do
@@ -50,13 +35,6 @@ for key in ${quote(listOf(fencingKeys))}; do case $key in /*)
 esac; done
 ${keySources}
 ${authorizedKeys(account)}
-block= comment=
-if [ -r ${core} ]; then while IFS= read -r line || [ "$line" ]; do
-${dropArguments}
-${printWanted}
-done <${core}; elif [ -e ${core} ]; then echo core closed; fi
-if [ -r ${own} ]; then while IFS= read -r line || [ "$line" ]; do
-${dropArguments}
- printf '%s\\n' "$line"
-done <${own}; else echo closed; fi`;
+${defineSiteFilter(wantedSettings)}
+if [ -r ${own} ]; then hx_read "" ${core} ${own}; else echo closed; fi`;
 }

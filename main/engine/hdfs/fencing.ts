@@ -1,6 +1,6 @@
 import { sentence, type Sentence } from "../../../contract/sentence";
 import { NotThere, type Probe, type Reading } from "../../probe/probe";
-import { listOf, parseConfiguration } from "../shared/hadoop/configuration";
+import { listOf, parseConfiguration, isWord } from "../shared/hadoop/configuration";
 import { fencingScript } from "./fencing-script";
 import type { HdfsSite } from "./settings";
 
@@ -47,14 +47,18 @@ export function fencingProbe({ settings }: HdfsSite): Probe<Fencing> {
  */
 function parseFencing({ nameservice, nameNodeId, fencingKeys }: HdfsSite["settings"], text: string): Fencing {
   if (/^closed$/m.test(text)) throw new NotThere(sentence("hdfs/fencing-closed"));
-  const { setting } = parseConfiguration(text);
+  const { setting, unread } = parseConfiguration(text);
   const told = (name: string): string =>
     setting(`${name}.${nameservice}.${nameNodeId}`) ?? setting(`${name}.${nameservice}`) ?? setting(name) ?? "";
   const keys = listOf(setting(keyFilesSetting) ?? fencingKeys);
   const lines = text.split("\n");
   const isTold = told("dfs.ha.fencing.methods") !== "" && told("dfs.ha.automatic-failover.enabled") !== "";
   const mayLackKeys = keys.length === 0 && told("dfs.ha.fencing.methods").includes("sshfence");
-  if (lines.includes("core closed") && (!isTold || mayLackKeys)) throw new NotThere(sentence("hdfs/fencing-closed"));
+  const automatic = told("dfs.ha.automatic-failover.enabled");
+  // A setting may be in a file that was not read, or refer to a variable of the daemon's own process.
+  const isPartial = lines.includes("core closed") || unread.length > 0;
+  if ((isPartial && (!isTold || mayLackKeys)) || `${automatic}${told("dfs.ha.fencing.methods")}`.includes("${"))
+    throw new NotThere(sentence("hdfs/fencing-closed"));
   const after = (words: string): readonly string[] =>
     lines.filter((line) => line.startsWith(`${words} `)).map((line) => line.slice(words.length + 1).trim());
   const sources = after("source").flatMap((line) => line.split(/\s+/));
@@ -68,7 +72,7 @@ function parseFencing({ nameservice, nameNodeId, fencingKeys }: HdfsSite["settin
       areAll: lines.includes("home seen") && sources.every(isInHome),
     },
     lacksKey: keys.length === 0 || keys.some((key) => lines.includes(`absent ${key}`)),
-    isAutomatic: told("dfs.ha.automatic-failover.enabled") === "true",
+    isAutomatic: isWord(automatic, "true"),
     methods: told("dfs.ha.fencing.methods")
       .split("\n")
       .map((line) => line.trim())
@@ -81,7 +85,7 @@ export type SshFault = "own-key" | "host-key" | "not-listed";
 
 const isInHome = (file: string): boolean => /^(?:%h\/)?\.ssh\/authorized_keys2?$/.test(file);
 const isSsh = (method: string): boolean => /^sshfence\b/.test(method);
-const doesNothing = (method: string): boolean => /^shell\((?:(?:\/usr)?\/bin\/)?(?:true|:)\)$/.test(method);
+const doesNothing = (method: string): boolean => /^shell\((?:(?:\/usr)?\/bin\/)?(?:true|:|exit 0)\)$/.test(method);
 
 /** Why `sshfence` cannot log in to the other's host: it is a Java client that wants every key file, and knows no ed25519 host key (Hadoop 3.4). */
 export function whyNoSsh({ lacksKey }: Fencing, other: Reading<Fencing>): SshFault | null {

@@ -2,6 +2,7 @@ import { sentence, type Sentence } from "../../../contract/sentence";
 import { parseJsonObject } from "../../probe/parse/json";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovered, Discovery, DiscoveryAsk, HostProcess } from "../engine";
+import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
 import { foundTogether } from "../shared/found-together";
 import { dialled, isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
@@ -10,18 +11,32 @@ import { callOf, type KafkaSite } from "./settings";
 
 const mainClass = "kafka.Kafka";
 
-/**
- * What the configuration says of the cluster and where it listens, and what the storage was formatted with. No other line leaves the host: among
- * them are the passwords of key stores and logins.
- */
-const configureScript = `
-sed -n -e 's/^ *process\\.roles *=/line &/p' -e 's/^ *node\\.id *=/line &/p' -e 's/^ *broker\\.id *=/line &/p' \\
- -e 's/^ *listeners *=/line &/p' -e 's/^ *listener\\.security\\.protocol\\.map *=/line &/p' -e 's/^ *controller\\.[a-z.]* *=/line &/p' \\
- -e 's/^ *log\\.dirs* *=/line &/p' -e 's/^ *metadata\\.log\\.dir *=/line &/p' "$1" || echo closed
-logs=$(sed -n 's/^ *log.dirs\\{0,1\\} *= *//p' "$1" | tail -n 1)
-sed 's/^/meta /' "\${logs%%,*}/meta.properties"
-exit 0
-`.trim();
+/** No other entry leaves the host: the file holds the passwords of key stores and logins. */
+const wantedSettings = [
+  "process.roles",
+  "node.id",
+  "broker.id",
+  "listeners",
+  "advertised.listeners",
+  "listener.security.protocol.map",
+  "inter.broker.listener.name",
+  "security.inter.broker.protocol",
+  "controller.listener.names",
+  "controller.quorum.voters",
+  "controller.quorum.bootstrap.servers",
+  "log.dir",
+  "log.dirs",
+  "metadata.log.dir",
+  "port",
+  "host.name",
+  "zookeeper.connect",
+];
+
+const configureScript = `if [ -r "$1" ]; then ${buildPropertiesFilter("line", wantedSettings)} <"$1"; else echo closed; fi`;
+/** What the storage was formatted with. A failed directory has no readable file, so all of them are tried. */
+const storageScript = `for directory; do
+  [ ! -r "$directory/meta.properties" ] || ${buildPropertiesFilter("meta", ["cluster.id", "node.id", "broker.id"])} <"$directory/meta.properties"
+done; exit 0`;
 
 export interface Configured {
   readonly isWhole: boolean;
@@ -38,22 +53,28 @@ export interface Configured {
  * meta cluster.id=ZXZlbmtlZWwta2Fma2EtMQ
  * ```
  */
-export function parseConfigured(text: string): Configured {
-  const lines = text.split("\n");
-  const pairs = (word: string): ReadonlyMap<string, string> =>
-    new Map(
-      lines.flatMap((line) => {
-        const [, name, value] = new RegExp(`^${word} \\s*([^#=\\s][^=\\s]*)\\s*=\\s*(.*?)\\s*$`).exec(line) ?? [];
-        return name === undefined || value === undefined ? [] : [[name, value] as const];
-      }),
-    );
-  const [settings, meta] = [pairs("line"), pairs("meta")];
+export function parseConfigured(text: string, argv: readonly string[] = []): Configured {
+  const settings = new Map([...parseFilteredProperties("line", text), ...listOverrides(argv)]);
+  const meta = parseFilteredProperties("meta", text);
   return {
-    isWhole: !lines.includes("closed"),
+    isWhole: !text.split("\n").includes("closed"),
     clusterId: meta.get("cluster.id") ?? "",
     nodeId: meta.get("node.id") ?? meta.get("broker.id") ?? null,
     setting: (name) => settings.get(name) ?? null,
   };
+}
+
+/** `--override name=value` and `--override=name=value` win over the file. */
+function listOverrides(argv: readonly string[]): readonly (readonly [string, string])[] {
+  return argv.flatMap((word, at) => {
+    const pair = argv[at - 1] === "--override" ? word : /^--override=(.*)$/s.exec(word)?.[1];
+    const [, name, value = ""] = /^([^=]+)=(.*)$/s.exec(pair ?? "") ?? [];
+    return name === undefined ? [] : [[name, value.trim()] as const];
+  });
+}
+
+function listLogDirectories({ setting }: Configured): readonly string[] {
+  return (setting("log.dirs") ?? setting("log.dir") ?? "/tmp/kafka-logs").split(",").map((path) => path.trim());
 }
 
 export interface Listener {
@@ -63,17 +84,22 @@ export interface Listener {
   readonly port: number;
 }
 
-/** `PLAINTEXT://k1:9092,CONTROLLER://k1:9093`, each with the protocol that its name stands for. */
+/** `PLAINTEXT://k1:9092,CONTROLLER://k1:9093`, each with the protocol that its name stands for. Kafka ignores the case of names. */
 export function listenersOf({ setting }: Configured): readonly Listener[] {
   const protocols = new Map(
-    (setting("listener.security.protocol.map") ?? "").split(",").map((pair) => {
-      const [name = "", protocol = ""] = pair.split(":");
-      return [name.trim(), protocol.trim()] as const;
-    }),
+    (setting("listener.security.protocol.map") ?? "")
+      .toUpperCase()
+      .split(",")
+      .map((pair) => {
+        const [name = "", protocol = ""] = pair.split(":");
+        return [name.trim(), protocol.trim()] as const;
+      }),
   );
-  return (setting("listeners") ?? "PLAINTEXT://:9092").split(",").flatMap((text) => {
-    const [, name, host, port] = /^\s*([^:]+):\/\/(.*):(\d+)\s*$/.exec(text) ?? [];
-    if (name === undefined || host === undefined) return [];
+  const legacy = `PLAINTEXT://${setting("host.name") ?? ""}:${setting("port") ?? 9092}`;
+  return (setting("listeners") ?? legacy).split(",").flatMap((text) => {
+    const [, written, host, port] = /^\s*([^:]+):\/\/(.*):(\d+)\s*$/.exec(text) ?? [];
+    if (written === undefined || host === undefined) return [];
+    const name = written.toUpperCase();
     return [{ name, protocol: protocols.get(name) ?? name, host: dialled(host), port: Number(port) }];
   });
 }
@@ -88,12 +114,14 @@ export const kafkaDiscovery: Discovery = {
 
 async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProcess): Promise<Discovered> {
   const given = process.argv[process.argv.indexOf(mainClass) + 1] ?? "";
-  const file = given.startsWith("/") ? given : `${process.workingDirectory}/${given}`;
-  const { stdout } = await access.run(
-    { argv: ["/bin/sh", "-c", configureScript, "sh", file] },
-    { deadlineMs: 15_000, maxBytes: 1 << 18 },
-  );
-  const configured = parseConfigured(stdout);
+  const resolve = (path: string): string => (path.startsWith("/") ? path : `${process.workingDirectory}/${path}`);
+  const read = async (script: string, paths: readonly string[]): Promise<string> => {
+    const argv = ["/bin/sh", "-c", script, "sh", ...paths.map(resolve)] as const;
+    return (await access.run({ argv }, { deadlineMs: 15_000, maxBytes: 1 << 18 })).stdout;
+  };
+  const text = await read(configureScript, [given]);
+  const storage = await read(storageScript, listLogDirectories(parseConfigured(text, process.argv)));
+  const configured = parseConfigured(text + storage, process.argv);
   const { node } = access;
   if (!configured.isWhole) return nobody(sentence("kafka/configuration-closed", { node }));
   const settings = settingsOf(ask, process, configured, given);
@@ -138,13 +166,19 @@ function settingsOf(
 ): KafkaSite["settings"] {
   const { setting } = configured;
   const roles = (setting("process.roles") ?? "").split(",").map((role) => role.trim());
-  const controllerNames = (setting("controller.listener.names") ?? "").split(",").map((name) => name.trim());
+  const controllerNames = (setting("controller.listener.names") ?? "")
+    .toUpperCase()
+    .split(",")
+    .map((name) => name.trim());
   const all = listenersOf(configured);
   const ofControllers = all.find(({ name }) => controllerNames.includes(name));
-  // One that wants no login is taken first.
+  // A listener without a login is preferred, then the inter-broker one: metadata omits brokers that lack the caller's listener.
+  const interBroker = setting("inter.broker.listener.name") ?? setting("security.inter.broker.protocol") ?? "PLAINTEXT";
+  const rank = ({ name, protocol }: Listener): number =>
+    2 * Number(protocol.startsWith("SASL")) + Number(name !== interBroker.toUpperCase());
   const [ofClients] = all
     .filter(({ name }) => !controllerNames.includes(name))
-    .sort((one, other) => Number(one.protocol.startsWith("SASL")) - Number(other.protocol.startsWith("SASL")));
+    .sort((one, other) => rank(one) - rank(other));
   const usesZooKeeper = (setting("process.roles") ?? "") === "";
   const isBroker = usesZooKeeper || roles.includes("broker");
   const main = isBroker ? ofClients : ofControllers;
@@ -165,8 +199,8 @@ function settingsOf(
     controllerUser: isBroker && wantsLogin(ofControllers) ? ask.given.user : "",
     nodeId: Number(configured.nodeId ?? setting("node.id") ?? setting("broker.id") ?? -1),
     configFile,
-    logDirectories: isBroker ? (setting("log.dirs") ?? setting("log.dir") ?? "") : "",
-    dataDirectory: setting("metadata.log.dir") ?? (setting("log.dirs") ?? setting("log.dir") ?? "").split(",")[0] ?? "",
+    logDirectories: isBroker ? listLogDirectories(configured).join(",") : "",
+    dataDirectory: setting("metadata.log.dir") ?? listLogDirectories(configured)[0] ?? "",
     account: process.account === "" ? "kafka" : process.account,
     control: controlText(process.service),
     logFile: logs === undefined ? "" : `${logs}/server.log`,

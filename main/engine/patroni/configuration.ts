@@ -1,26 +1,43 @@
+import { parseFilteredYaml } from "../shared/config-files/yaml";
+import { buildYamlFilter } from "../shared/config-files/yaml-filter";
+
+const storeKinds = ["etcd3", "etcd", "consul", "zookeeper", "exhibitor", "kubernetes", "raft"];
+const wantedKeys = {
+  values: [
+    "scope",
+    "namespace",
+    "name",
+    "listen",
+    "connect_address",
+    "certfile",
+    "keyfile",
+    "verify_client",
+    "username",
+    "data_dir",
+    "unix_socket_directories",
+    "host",
+    "hosts",
+    "port",
+    "url",
+    "proxy",
+    "protocol",
+    "scheme",
+  ],
+  sections: ["restapi", "authentication", "postgresql", "parameters", "bootstrap", "dcs", ...storeKinds],
+};
+
 /**
- * Prints what is asked for of a Patroni process's configuration, of one file or of all in a directory, and of its environment, which wins.
- * Lines are cut before anything that may be a secret, on the node, so that none leaves it.
+ * Prints the wanted settings of a Patroni process: of one file or of all in a directory, and of its environment, which wins.
+ * The files are filtered on the node, so that no secret leaves it.
  */
 export const configurationScript = `
-pid=$1 file=$2
-if [ -d "$file" ]; then set -- "$file"/*.yml; else set -- "$file"; fi
-if [ ! -r "$1" ]; then echo closed; else
- awk '/^[A-Za-z_0-9]+:/ { top = $1; sub(/:.*/, "", top) }
- {
-  line = $0
-  sub(/ #.*/, "", line)
-  if (top == "restapi" && line ~ /authentication *:/) print "guarded"
-  if (top == "restapi" && line ~ /username["\\047]? *:/) {
-   user = line; sub(/.*username["\\047]? *: */, "", user); sub(/[ ,}].*/, "", user); gsub(/["\\047]/, "", user); print "rest-user " user
-  }
-  if (top ~ /^(scope|namespace|name|restapi|etcd3?|consul|zookeeper|exhibitor|kubernetes|raft)$/ || (top == "postgresql" && line ~ /^  (connect_address|listen|data_dir) *:/)) {
-   sub(/[ ,{"\\047]*(authentication|auth|username|password|token|certfile_password|keyfile_password)["\\047]? *:.*/, "", line)
-   print "file " top "|" line
-  }
-  if (top == "postgresql" && line ~ /unix_socket_directories/) { sub(/.*unix_socket_directories["\\047]? *: */, "", line); sub(/[,}].*/, "", line); print "file sockets|sockets: " line }
- }' "$@"
-fi
+pid=$1 file=$2 found=
+if [ -d "$file" ]; then set -- "$file"/*; else set -- "$file"; fi
+for one; do
+  case $one in "$file"|*.yml|*.yaml) found=1;; *) continue;; esac
+  if [ -r "$one" ]; then ${buildYamlFilter("file", wantedKeys)} <"$one"; echo file-next; else echo closed; fi
+done
+[ "$found" ] || echo closed
 tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n 's/^PATRONI_\\(SCOPE\\|NAMESPACE\\|NAME\\|RESTAPI_LISTEN\\|RESTAPI_USERNAME\\|RESTAPI_CONNECT_ADDRESS\\|POSTGRESQL_CONNECT_ADDRESS\\|POSTGRESQL_DATA_DIR\\|ETCD3\\{0,1\\}_HOSTS\\{0,1\\}\\|CONSUL_HOST\\)=/environment \\1=/p'
 exit 0
 `.trim();
@@ -53,76 +70,61 @@ export interface Configuration {
 }
 
 const standardNamespace = "service";
-const storeKinds = ["etcd3", "etcd", "consul", "zookeeper", "exhibitor", "kubernetes", "raft"];
 
 /**
  * ```
- * file scope|scope: lab
- * file namespace|namespace: /service/
- * file restapi|restapi: {listen: '0.0.0.0:8008', connect_address: '10.0.0.41:8008'}
- * file etcd3|etcd3:
- * file etcd3|  hosts:
- * file etcd3|  - 10.0.0.41:2379
- * file postgresql|  data_dir: /var/lib/postgresql/15/patroni
+ * file scope: lab
+ * file restapi: {listen: '0.0.0.0:8008', authentication: {username: ops, key4: withheld}}
+ * file etcd3:
+ * file   hosts:
+ * file   - 10.0.0.41:2379
  * environment NAME=t1
  * ```
- * YAML in the forms that configurations are written in: one value a line, or a map in braces on one line.
  */
 export function parseConfiguration(text: string): Configuration {
   const lines = text.split("\n");
-  const sections = new Map<string, string>();
-  for (const line of lines) {
-    const [, top, content] = /^file ([a-z0-9]+)\|(.*)$/.exec(line) ?? [];
-    if (top !== undefined) sections.set(top, `${sections.get(top) ?? ""}${content ?? ""}\n`);
-  }
+  const yaml = parseFilteredYaml("file", text);
   const environment = (name: string): string | null =>
     lines.find((line) => line.startsWith(`environment ${name}=`))?.slice(`environment ${name}=`.length) ?? null;
-  const value = (top: string, key: string): string | null => valueIn(sections.get(top) ?? "", key);
-  const kind =
-    storeKinds.find((one) => sections.has(one)) ??
-    ((environment("ETCD3_HOSTS") ?? environment("ETCD3_HOST")) ? "etcd3" : null) ??
-    ((environment("ETCD_HOSTS") ?? environment("ETCD_HOST")) ? "etcd" : null);
-  const named =
-    kind === null ? null : (environment(`${kind.toUpperCase()}_HOSTS`) ?? environment(`${kind.toUpperCase()}_HOST`));
-  const section = named ?? sections.get(kind ?? "") ?? "";
-  const isReadable = !lines.includes("closed");
+  const value = (...path: readonly string[]): string | null =>
+    environment(path.join("_").toUpperCase()) ?? yaml.text(...path);
+  const kind = storeKinds.find((one) => yaml.has(one) || (value(one, "hosts") ?? value(one, "host")) !== null);
+  const readStore = (store: string): Configuration["store"] => {
+    const named = environment(`${store.toUpperCase()}_HOSTS`) ?? environment(`${store.toUpperCase()}_HOST`);
+    const listed = named === null ? ["hosts", "host", "url", "proxy"].flatMap((key) => yaml.list(store, key)) : [named];
+    const port = yaml.text(store, "port") ?? { consul: "8500", zookeeper: "2181" }[store] ?? "2379";
+    const hosts =
+      listed
+        .join(",")
+        .replace(/\w+:\/\//g, "")
+        .match(/(?:\[[0-9a-fA-F:]+\]|[\w.-]+)(?::\d+)?(?=[\s,'"\]/]|$)/g) ?? [];
+    return {
+      kind: store,
+      isTls: listed.join().includes("https:") || (value(store, "protocol") ?? value(store, "scheme")) === "https",
+      hosts: hosts.map((host) => (/:\d+$/.test(host) ? host : `${host}:${port}`)),
+    };
+  };
+  const isReadable = !lines.includes("closed") && yaml.isValid;
   const wantsCertificate = /^(required|optional)$/.test(value("restapi", "verify_client") ?? "");
-  const restUser =
-    environment("RESTAPI_USERNAME") ??
-    lines.find((line) => line.startsWith("rest-user "))?.slice("rest-user ".length) ??
-    null;
-  const namespace =
-    environment("NAMESPACE") ?? value("namespace", "namespace") ?? (isReadable ? standardNamespace : null);
+  const restUser = environment("RESTAPI_USERNAME") ?? yaml.text("restapi", "authentication", "username");
+  const namespace = value("namespace") ?? (isReadable ? standardNamespace : null);
   return {
     isReadable,
-    scope: environment("SCOPE") ?? value("scope", "scope"),
+    scope: value("scope"),
     namespace: namespace?.replace(/^\/+|\/+$/g, "") ?? null,
-    name: environment("NAME") ?? value("name", "name"),
-    listen: environment("RESTAPI_LISTEN") ?? value("restapi", "listen"),
-    connectAddress: environment("RESTAPI_CONNECT_ADDRESS") ?? value("restapi", "connect_address"),
+    name: value("name"),
+    listen: value("restapi", "listen"),
+    connectAddress: value("restapi", "connect_address"),
     isTls: value("restapi", "certfile") !== null,
     certFile: wantsCertificate ? value("restapi", "certfile") : null,
     keyFile: wantsCertificate ? value("restapi", "keyfile") : null,
-    changesNeedLogin: lines.includes("guarded") || restUser !== null,
+    changesNeedLogin: yaml.has("restapi", "authentication") || restUser !== null,
     restUser,
-    postgresAddress: environment("POSTGRESQL_CONNECT_ADDRESS") ?? value("postgresql", "connect_address"),
-    dataDirectory: environment("POSTGRESQL_DATA_DIR") ?? value("postgresql", "data_dir"),
-    socketDirectory: value("sockets", "sockets"),
-    store:
-      kind === null
-        ? null
-        : {
-            kind,
-            isTls: /https:|protocol["']?\s*:\s*["']?https/.test(section),
-            hosts: section.match(/(?:\[[0-9a-fA-F:]+\]|[A-Za-z0-9_.-]+):\d{2,5}\b/g) ?? [],
-          },
+    postgresAddress: value("postgresql", "connect_address"),
+    dataDirectory: value("postgresql", "data_dir"),
+    socketDirectory:
+      yaml.text("postgresql", "parameters", "unix_socket_directories") ??
+      yaml.text("bootstrap", "dcs", "postgresql", "parameters", "unix_socket_directories"),
+    store: kind === undefined ? null : readStore(kind),
   };
-}
-
-function valueIn(section: string, key: string): string | null {
-  const found = new RegExp(`(?:^|[\\s{,])["']?${key}["']?\\s*:\\s*(?:"([^"]*)"|'([^']*)'|([^\\s,}]+))`, "m").exec(
-    section,
-  );
-  const value = found?.[1] ?? found?.[2] ?? found?.[3] ?? "";
-  return value === "" ? null : value;
 }

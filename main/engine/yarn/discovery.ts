@@ -11,8 +11,9 @@ import {
   listOf,
   type HadoopAddress,
   type HadoopConfiguration,
+  isWord,
 } from "../shared/hadoop/configuration";
-import { hadoopDaemons, ownNames, type HadoopDaemon } from "../shared/hadoop/daemons";
+import { hadoopDaemons, ownNames, type HadoopDaemon, listUnreadFiles } from "../shared/hadoop/daemons";
 import { isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
 import { givenTls } from "../shared/tls";
@@ -40,8 +41,8 @@ interface Layout {
  * ```
  */
 export function layoutOf({ setting }: HadoopConfiguration): Layout {
-  const isSecured = setting("yarn.http.policy") === "HTTPS_ONLY";
-  const isShared = setting("yarn.resourcemanager.ha.enabled") === "true";
+  const isSecured = isWord(setting("yarn.http.policy"), "HTTPS_ONLY");
+  const isShared = isWord(setting("yarn.resourcemanager.ha.enabled"), "true");
   const ids = isShared ? listOf(setting("yarn.resourcemanager.ha.rm-ids") ?? "") : [""];
   const resourceManagers = ids.map((id): ConfiguredResourceManager => {
     const told = (name: string): string | null =>
@@ -76,10 +77,10 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
   const hosts = layout.resourceManagers.map(({ web }) => web.host).filter((host) => !isEverywhere(host));
   const own = await ownNames(access, hosts);
   const resourceManagers = layout.resourceManagers.map(({ web }) => addressText(named(web, access.node)));
-  const keepsContainers = ["enabled", "supervised"].every(
-    (name) => setting(`yarn.nodemanager.recovery.${name}`) === "true",
+  const keepsContainers = ["enabled", "supervised"].every((name) =>
+    isWord(setting(`yarn.nodemanager.recovery.${name}`), "true"),
   );
-  const zooKeepers = setting("hadoop.zk.address") ?? setting("yarn.resourcemanager.zk-address") ?? "";
+  const zooKeepers = setting("hadoop.zk.address") ?? "";
   const settings = {
     kind,
     ...givenTls(ask),
@@ -90,7 +91,7 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
     trackerPort: layout.resourceManagers[0]?.tracker.port ?? yarnSettings.trackerPort.default,
     zooKeeperPort: addressIn(listOf(zooKeepers)[0] ?? "", yarnSettings.zooKeeperPort.default).port,
     keepsContainers,
-    kerberos: setting("hadoop.security.authentication") === "kerberos",
+    kerberos: isWord(setting("hadoop.security.authentication"), "kerberos"),
     configurationDirectory: daemon.configurationDirectory,
     excludeFile: setting("yarn.resourcemanager.nodes.exclude-path") ?? "",
     tool: daemon.tool,
@@ -110,7 +111,7 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
       },
     ],
     peers: [...peers, ...told.peers].map((names) => ({ names })),
-    problems: told.problems,
+    problems: [...listUnreadFiles("yarn", access.node, daemon), ...told.problems],
   };
 }
 

@@ -1,6 +1,7 @@
 import { sentence, type Sentence } from "../../../contract/sentence";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovery, DiscoveryAsk, HostProcess, Discovered } from "../engine";
+import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
 import { foundTogether } from "../shared/found-together";
 import { dialled, isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
@@ -12,14 +13,32 @@ import { wordCall, zookeeperSettings, type ZookeeperSite } from "./settings";
 /** The main classes of a server of an ensemble and of one that stands alone. */
 const mainClass = /^org\.apache\.zookeeper\.server\.(?:quorum\.QuorumPeerMain|ZooKeeperServerMain)$/;
 
-/** The configuration file, the one it names for the servers (which ZooKeeper writes without a last newline), and the server's own number. */
+/** No other entry leaves the host: the file may hold key store passwords and the super user's digest. */
+const wantedSettings = [
+  "server.*",
+  "group.*",
+  "weight.*",
+  "dataDir",
+  "dataLogDir",
+  "dynamicConfigFile",
+  "clientPort*",
+  "secureClientPort*",
+  "admin.enableServer",
+  "admin.serverAddress",
+  "admin.serverPort",
+];
+
+/** The configuration file, the one it names for the servers, and the server's own number. */
 const configureScript = `
 file=$1
-sed 's/^/line /' "$file" || echo closed
-next=$(sed -n 's/^dynamicConfigFile=//p' "$file" | tail -n 1)
-[ -z "$next" ] || sed 's/^/line /' "$next" || echo closed
-data=$(sed -n 's/^ *dataDir *= *//p' "$file" | tail -n 1)
-echo; read -r id <"$data/myid" && echo "myid $id"
+filter() { ${buildPropertiesFilter("line", wantedSettings)} <"$1"; }
+path() {
+  filter "$file" | sed -e :a -e '/\\\\$/{N;s/\\\\\\nline //;ba' -e '}' | sed -n "s/^line $1[=: \t][=: \t]*//p" | tail -n 1 | sed 's/[[:space:]]*$//; s/\\\\//g'
+}
+filter "$file" || echo closed
+next=$(path dynamicConfigFile)
+[ -z "$next" ] || filter "$next" || echo closed
+id=; read -r id <"$(path dataDir)/myid"; [ -z "$id" ] || echo "myid $id"
 exit 0
 `.trim();
 
@@ -41,9 +60,8 @@ export interface Configured {
  * ```
  */
 export function parseConfigured(text: string): Configured {
-  const lines = text
-    .split("\n")
-    .flatMap((line) => (line.startsWith("line ") ? [line.slice("line ".length).trim()] : []));
+  const settings = parseFilteredProperties("line", text);
+  const lines = [...settings].map(([name, value]) => `${name}=${value}`);
   const serverId = Number(/^myid (\d+)$/m.exec(text)?.[1] ?? 0);
   const own = lines.find((line) => line.startsWith(`server.${serverId}=`));
   const clientPort = /;(?:.*:)?(\d+)$/.exec(own ?? "")?.[1];
@@ -52,10 +70,7 @@ export function parseConfigured(text: string): Configured {
     serverId,
     servers: serversIn(lines.join("\n")),
     ownClientPort: clientPort === undefined ? null : Number(clientPort),
-    setting: (name) => {
-      const pairs = lines.map((line) => /^([^=\s]+)\s*=\s*(.*)$/.exec(line)).filter((found) => found?.[1] === name);
-      return pairs.at(-1)?.[2] ?? null;
-    },
+    setting: (name) => settings.get(name) ?? null,
   };
 }
 

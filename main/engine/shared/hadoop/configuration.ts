@@ -1,45 +1,136 @@
-/** The settings of a daemon as its files tell them; what they leave out is null. */
+import { XMLParser } from "fast-xml-parser";
+
+/** The settings of a daemon as Hadoop's own Configuration class resolves them; a setting that no file has is null. */
 export interface HadoopConfiguration {
   setting(name: string): string | null;
+  /** Files and includes that could not be read. If there are any, a null setting does not prove that the default applies. */
+  readonly unread: readonly string[];
 }
 
-const entities: Readonly<Record<string, string>> = { lt: "<", gt: ">", amp: "&", quot: '"', apos: "'" };
+/** Old names that Hadoop still accepts (HdfsConfiguration, YarnConfiguration and Configuration), for the settings that are read here. */
+export const deprecatedKeys: ReadonlyMap<string, string> = new Map([
+  ["fs.default.name", "fs.defaultFS"],
+  ["dfs.http.address", "dfs.namenode.http-address"],
+  ["dfs.https.address", "dfs.namenode.https-address"],
+  ["dfs.secondary.http.address", "dfs.namenode.secondary.http-address"],
+  ["dfs.name.dir", "dfs.namenode.name.dir"],
+  ["dfs.name.edits.dir", "dfs.namenode.edits.dir"],
+  ["dfs.federation.nameservices", "dfs.nameservices"],
+  ["dfs.federation.nameservice.id", "dfs.nameservice.id"],
+  ["heartbeat.recheck.interval", "dfs.namenode.heartbeat.recheck-interval"],
+  ["slave.host.name", "dfs.datanode.hostname"],
+  ["yarn.resourcemanager.zk-address", "hadoop.zk.address"],
+]);
+
+/** What `${name}` and `${env.NAME}` may refer to besides other settings. */
+export interface Variables {
+  readonly properties?: ReadonlyMap<string, string>;
+  readonly environment?: ReadonlyMap<string, string>;
+}
+
+/** Hadoop's own limit. */
+const maxSubstitutions = 20;
 
 /**
- * Reads site files one after the other; what comes later wins.
+ * Reads properties in file order: a later value wins unless the earlier one is final. Text outside the elements is ignored, except for
+ * the `unread FILE` lines of the site filter.
  * ```
  * <property><name>dfs.nameservices</name><value>lab</value></property>
+ * <property name="dfs.replication" value="2" final="true"/>
  * ```
  */
-export function parseConfiguration(text: string): HadoopConfiguration {
+export function parseConfiguration(text: string, variables: Variables = {}): HadoopConfiguration {
   const settings = new Map<string, string>();
-  for (const block of withoutComments(text).split("<property>").slice(1)) {
-    const [name, value] = [inTag(block, "name"), inTag(block, "value")];
-    if (name !== null && value !== null) settings.set(name, value);
+  const finals = new Set<string>();
+  const unread = [...text.matchAll(/^unread (.+)$/gm)].map(([, file = ""]) => file);
+  for (const element of listElements(parseXml(text, unread))) {
+    if (element.tag === "include") unread.push(readField(element, "href"));
+    if (element.tag !== "property") continue;
+    const [written, value] = [readField(element, "name"), readField(element, "value")];
+    const name = deprecatedKeys.get(written) ?? written;
+    if (value !== "" && !finals.has(name)) settings.set(name, value);
+    if (readField(element, "final") === "true") finals.add(name);
   }
-  const setting = (name: string, depth = 0): string | null => {
-    const value = settings.get(name) ?? null;
-    // Hadoop gives up after twenty as well.
-    if (value === null || depth > 20) return value;
-    return value.replace(/\$\{([^}$\s]+)\}/g, (whole, other: string) => setting(other, depth + 1) ?? whole);
+  const setting = (name: string): string | null => {
+    const value = settings.get(deprecatedKeys.get(name) ?? name);
+    return value === undefined ? null : expand(value, settings, variables);
   };
-  return { setting: (name) => setting(name) };
+  return { setting, unread };
 }
 
-function withoutComments(text: string): string {
-  return text
-    .split("<!--")
-    .map((part, at) => (at === 0 ? part : part.slice(part.includes("-->") ? part.indexOf("-->") + 3 : part.length)))
-    .join("");
+/** Hadoop accepts `true` in any letter case, and so the words of its enumerations. */
+export function isWord(value: string | null, word: string): boolean {
+  return value?.toLowerCase() === word.toLowerCase();
 }
 
-function inTag(block: string, tag: string): string | null {
-  const [from, to] = [block.indexOf(`<${tag}>`), block.indexOf(`</${tag}>`)];
-  if (from < 0 || to < from) return null;
-  return block
-    .slice(from + tag.length + 2, to)
-    .trim()
-    .replace(/&(\w+);/g, (whole, name: string) => entities[name] ?? whole);
+function expand(written: string, settings: ReadonlyMap<string, string>, variables: Variables): string {
+  let value = written;
+  for (let count = 0; count < maxSubstitutions; count++) {
+    const [reference, name] = /\$\{([^}$\s]+)\}/.exec(value) ?? [];
+    if (reference === undefined || name === undefined) break;
+    const resolved = resolveVariable(name, variables) ?? settings.get(deprecatedKeys.get(name) ?? name);
+    if (resolved === undefined) break;
+    value = value.replace(reference, () => resolved);
+  }
+  return value;
+}
+
+/** `env.NAME-default` applies if the variable is unset, `env.NAME:-default` also if it is empty. */
+function resolveVariable(name: string, { properties, environment }: Variables): string | undefined {
+  const [, variable, operator, fallback] = /^env\.(\w+)(?:(:?-)(.*))?$/.exec(name) ?? [];
+  if (variable === undefined) return properties?.get(name);
+  if (environment === undefined) return undefined;
+  const value = environment.get(variable);
+  return operator === ":-" && value === "" ? fallback : (value ?? fallback);
+}
+
+interface XmlElement {
+  readonly tag: string;
+  readonly attributes: Readonly<Record<string, string | undefined>>;
+  readonly children: readonly XmlElement[];
+  readonly text: string;
+}
+
+const xmlParser = new XMLParser({
+  preserveOrder: true,
+  ignoreAttributes: false,
+  attributeNamePrefix: "",
+  removeNSPrefix: true,
+  parseTagValue: false,
+  trimValues: false,
+  // Enables numeric character references such as `&#10;`.
+  // oxlint-disable-next-line typescript/no-deprecated -- the replacement is a separate package
+  htmlEntities: true,
+});
+
+type ParsedNode = Readonly<Record<string, unknown>>;
+
+function parseXml(text: string, unread: string[]): readonly XmlElement[] {
+  try {
+    return toElements(xmlParser.parse(`<files>${text}</files>`) as readonly ParsedNode[]);
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    unread.push("*-site.xml");
+    return [];
+  }
+}
+
+function toElements(nodes: readonly ParsedNode[]): readonly XmlElement[] {
+  return nodes.flatMap((node) => {
+    const tag = Object.keys(node).find((key) => Array.isArray(node[key]));
+    if (tag === undefined) return [];
+    const content = node[tag] as readonly ParsedNode[];
+    const text = content.map((child) => (typeof child["#text"] === "string" ? child["#text"] : "")).join("");
+    return [{ tag, attributes: (node[":@"] ?? {}) as XmlElement["attributes"], children: toElements(content), text }];
+  });
+}
+
+function listElements(elements: readonly XmlElement[]): readonly XmlElement[] {
+  return elements.flatMap((element) => [element, ...listElements(element.children)]);
+}
+
+function readField({ children, attributes }: XmlElement, name: string): string {
+  return (children.find(({ tag }) => tag === name)?.text ?? attributes[name] ?? "").trim();
 }
 
 /** `n1:8020`; an address without a port has the one that the service has by default. */

@@ -1,0 +1,44 @@
+import { parseLines } from "dot-properties";
+import { quote } from "../../../ssh/quote";
+
+/**
+ * Prints the entries whose key matches, exactly as they are written. Continuation lines are joined before the key is tested, so a line
+ * inside a secret is never mistaken for an entry. As in java.util.Properties, a comment is not continued and a lone CR ends a line.
+ */
+const filterProgram = String.raw`
+function finish(  key) {
+  key = joined; sub(/[=: \t\f].*/, "", key); gsub(/\\/, "", key)
+  if (key ~ wanted) printf "%s%s", raw, (open ? label "\n" : "")
+  raw = joined = ""; open = 0
+}
+{ sub(/\r$/, ""); count = split($0, parts, "\r"); if (count == 0) parts[count = 1] = ""
+  for (at = 1; at <= count; at++) {
+    line = parts[at]; sub(/^[ \t\f]+/, "", line)
+    if (!open && line ~ /^([#!]|$)/) continue
+    raw = raw label line "\n"
+    open = match(line, /\\+$/) && RLENGTH % 2
+    joined = joined (open ? substr(line, 1, length(line) - 1) : line)
+    if (!open) finish()
+  } }
+END { if (open) finish() }`;
+
+/**
+ * A shell command that filters Java properties, from stdin or from the file named after it, so that only the given keys leave the host.
+ * `*` in a key matches any text. Each output line starts with `label` and a space.
+ */
+export function buildPropertiesFilter(label: string, keys: readonly string[]): string {
+  const wanted = `^(${keys.map((key) => key.replaceAll(".", "[.]").replaceAll("*", ".*")).join("|")})$`;
+  return quote(["awk", "-v", `label=${label} `, "-v", `wanted=${wanted}`, filterProgram]);
+}
+
+/** Parses the lines that the filter with this label printed. Values are trimmed, as Kafka and ZooKeeper trim them; the last entry wins. */
+export function parseFilteredProperties(label: string, output: string): ReadonlyMap<string, string> {
+  const entries = parseLines(selectLabelled(label, output)).filter((line) => typeof line !== "string");
+  return new Map(entries.map(([key = "", value = ""]) => [key, value.trim()]));
+}
+
+/** The lines of a script's output that start with `label`, without it. */
+export function selectLabelled(label: string, output: string): string {
+  const lines = output.split("\n").filter((line) => line.startsWith(`${label} `));
+  return lines.map((line) => `${line.slice(label.length + 1)}\n`).join("");
+}

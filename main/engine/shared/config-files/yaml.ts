@@ -1,0 +1,51 @@
+import { parseDocument } from "yaml";
+import { selectLabelled } from "./properties";
+
+export interface YamlSettings {
+  /** False if a file is not valid YAML; it then contributes no settings. */
+  readonly isValid: boolean;
+  has(...path: readonly string[]): boolean;
+  /** Null if the key is absent or empty. */
+  text(...path: readonly string[]): string | null;
+  /** All scalars at the path. Lists along the path are searched too, and a single scalar is a list of one. */
+  list(...path: readonly string[]): readonly string[];
+}
+
+/** Parses what the YAML filter with this label printed. A line `LABEL-next` separates files; later files override earlier ones key by key. */
+export function parseFilteredYaml(label: string, output: string): YamlSettings {
+  const files = output.split(`${label}-next\n`).map((part) => parseFile(selectLabelled(label, part)));
+  const find = (path: readonly string[]): readonly unknown[] =>
+    files.map((file) => descend(file, path)).findLast((found) => found.length > 0) ?? [];
+  const list = (...path: readonly string[]): readonly string[] =>
+    find(path)
+      .flat()
+      .filter((value): value is string => typeof value === "string" && !/^(|~|null|Null|NULL)$/.test(value))
+      .map((value) => value.trim());
+  return {
+    isValid: !files.includes(undefined),
+    has: (...path) => find(path).length > 0,
+    text: (...path) => list(...path)[0] ?? null,
+    list,
+  };
+}
+
+/** Scalars stay text, so that a name such as `007` or `no` is not converted. Duplicate keys are accepted, as the servers accept them. */
+function parseFile(text: string): unknown {
+  const document = parseDocument(text, { schema: "failsafe", merge: true, uniqueKeys: false });
+  if (document.errors.length > 0) return undefined;
+  try {
+    return document.toJS() ?? {};
+  } catch (error) {
+    // An alias without an anchor, or a merge of something that is not a map. The caller reports the file as invalid.
+    if (error instanceof Error) return undefined;
+    throw error;
+  }
+}
+
+function descend(node: unknown, path: readonly string[]): readonly unknown[] {
+  const [key, ...rest] = path;
+  if (key === undefined) return [node];
+  if (Array.isArray(node)) return node.flatMap((item) => descend(item, path));
+  if (typeof node !== "object" || node === null || !Object.hasOwn(node, key)) return [];
+  return descend((node as Readonly<Record<string, unknown>>)[key], rest);
+}

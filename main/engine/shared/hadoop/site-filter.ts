@@ -1,0 +1,122 @@
+/**
+ * Shell functions that print selected properties of Hadoop's site files. The files hold object store keys and directory passwords, so
+ * nothing else may leave the host. Only shell builtins are used, because a routine read runs them too. The functions share the node's
+ * persistent shell, hence the `hx_` prefix.
+ */
+
+/** Of a fencing command only the program is kept: power switches take their passwords as arguments. */
+const dropFencingArguments = `hx_fence() {
+  hx_rest=$hx_plain$hx_nl hx_value=
+  while case $hx_rest in *"&#10;"*) ;; *) false;; esac; do hx_rest=\${hx_rest%%"&#10;"*}$hx_nl\${hx_rest#*"&#10;"}; done
+  while [ "$hx_rest" ]; do
+    hx_one=\${hx_rest%%"$hx_nl"*} hx_rest=\${hx_rest#*"$hx_nl"}
+    hx_one=\${hx_one#"\${hx_one%%[![:space:]]*}"}; hx_one=\${hx_one%"\${hx_one##*[![:space:]]}"}
+    hx_arg=\${hx_one#*"("}; hx_arg=\${hx_arg%")"}
+    case $hx_one in
+      ""|"#"*) continue;;
+      "shell(exit 0)"|sshfence) ;;
+      "sshfence("*|"shell("*) case \${hx_arg%%[[:space:]]*} in
+        *[!A-Za-z0-9_./:-]*) hx_arg=...;; "$hx_arg") ;; *) hx_arg="\${hx_arg%%[[:space:]]*} ...";; esac
+        hx_one="\${hx_one%%"("*}($hx_arg)";;
+      '\${'*"}") ;;
+      *"("*) hx_one="\${hx_one%%[!A-Za-z0-9_.]*}(...)";;
+      org.*|com.*) hx_one=\${hx_one%%[!A-Za-z0-9_.]*};;
+      *) hx_one=...;;
+    esac
+    hx_value=$hx_value\${hx_value:+$hx_nl}$hx_one
+  done
+}`;
+
+/** Properties that a printed value refers to are printed in the next pass. */
+const printProperty = (patterns: readonly string[]): string => `hx_print() {
+  hx_name=\${hx_name#"\${hx_name%%[![:space:]]*}"}; hx_name=\${hx_name%%[[:space:]]*}
+  case $hx_name in ${patterns.join("|")}) ;; *) case $hx_refs in *" $hx_name "*) ;; *) return 0;; esac;; esac
+  case $hx_name:$hx_plain in dfs.ha.fencing.methods*|*"shell("*) hx_fence;; esac
+  hx_out="$hx_out<property><name>$hx_name</name><value>$hx_value</value><final>$hx_final</final></property>$hx_nl"
+  while case $hx_value in *'\${'*"}"*) ;; *) false;; esac; do
+    hx_value=\${hx_value#*'\${'}; hx_one=\${hx_value%%"}"*}
+    case $hx_refs in *" $hx_one "*) ;; *) hx_refs="$hx_refs$hx_one " hx_again=1;; esac
+  done
+}`;
+
+const readAttribute = `hx_attr() {
+  hx_got= hx_rest=$hx_tag
+  while case $hx_rest in *=*[\\"\\']*) ;; *) false;; esac; do
+    hx_one=\${hx_rest%%=*}; hx_one=\${hx_one%"\${hx_one##*[![:space:]]}"}; hx_rest=\${hx_rest#*=}
+    hx_rest=\${hx_rest#"\${hx_rest%%[![:space:]]*}"}; hx_arg=\${hx_rest%"\${hx_rest#?}"}; hx_rest=\${hx_rest#?}
+    [ "\${hx_one##*[[:space:]]}" != "$1" ] || hx_got=\${hx_rest%%"$hx_arg"*}
+    hx_rest=\${hx_rest#*"$hx_arg"}
+  done
+}`;
+
+/** `$2` is the text as XML, if that differs from the text itself. */
+const addText = `hx_text() {
+  case $hx_in in name) hx_name=$hx_name$1;; final) hx_final=$hx_final$1;; value) hx_value=$hx_value\${2-$1} hx_plain=$hx_plain$1;; esac
+}`;
+
+/** Arguments: the file, its include depth and the rest of its current line, which reading an included file overwrites. */
+const handleTag = `hx_element() {
+  if [ "$hx_skip" ]; then case $hx_tag in /*include*) hx_skip=;; esac; return 0; fi
+  hx_in=
+  case \${hx_tag%%[[:space:]]*} in
+    property) hx_attr name; hx_name=$hx_got; hx_attr final; hx_final=$hx_got; hx_attr value; hx_value=$hx_got hx_plain=$hx_got
+      case $hx_tag in */) hx_print;; esac;;
+    /property) hx_print; hx_name=;;
+    name|value|final) case $hx_tag in */) ;; *) hx_in=\${hx_tag%%[[:space:]]*};; esac;;
+    "!DOCTYPE") case $hx_tag in *ENTITY*) hx_out="$hx_out""unread $1$hx_nl";; esac;;
+    /*) ;;
+    include|*:include) hx_attr href; hx_got=\${hx_got#file://}; hx_got=\${hx_got#file:}
+      case $hx_got in *://*) hx_out="$hx_out""unread $1$hx_nl"; return 0;; /*) hx_got=$hx_root$hx_got;; *) hx_got=\${1%/*}/$hx_got;; esac
+      if [ -f "$hx_got" ] && [ -r "$hx_got" ] && [ "$2" -lt 8 ]; then
+        set -- "$1" "$2" "$3" "$hx_tag"; hx_file "$hx_got" $(($2 + 1)); hx_line=$3 hx_mode=
+        case $4 in */) ;; *) hx_skip=1;; esac
+      elif [ -e "$hx_got" ] || [ "\${hx_tag%/}" != "$hx_tag" ] || { [ -e "\${hx_got%/*}" ] && [ ! -x "\${hx_got%/*}" ]; }; then
+        hx_out="$hx_out""unread $hx_got$hx_nl"
+      fi;;
+  esac
+}`;
+
+const scanFile = `hx_file() {
+  hx_mode= hx_in= hx_skip=
+  while IFS= read -r hx_line || [ "$hx_line" ]; do
+    hx_line=$hx_line$hx_nl
+    while [ "$hx_line" ]; do case $hx_mode in
+      comment) case $hx_line in *"-->"*) hx_line=\${hx_line#*"-->"} hx_mode=;; *) hx_line=;; esac;;
+      cdata) hx_one=\${hx_line%%"]]>"*}; hx_text "$hx_one" "<![CDATA[$hx_one]]>"
+        case $hx_line in *"]]>"*) hx_line=\${hx_line#*"]]>"} hx_mode=;; *) hx_line=;; esac;;
+      tag) hx_one=\${hx_line%%[\\"\\'\\>]*}; hx_tag=$hx_tag$hx_one hx_line=\${hx_line#"$hx_one"}
+        case $hx_line in
+          ">"*) hx_line=\${hx_line#?} hx_mode=; hx_element "$1" "$2" "$hx_line";;
+          ?*) hx_mode=\${hx_line%"\${hx_line#?}"}; hx_tag=$hx_tag$hx_mode hx_line=\${hx_line#?};;
+        esac;;
+      ?) hx_tag=$hx_tag\${hx_line%%"$hx_mode"*}
+        case $hx_line in *"$hx_mode"*) hx_tag=$hx_tag$hx_mode hx_line=\${hx_line#*"$hx_mode"}; hx_mode=tag;; *) hx_line=;; esac;;
+      *) hx_one=\${hx_line%%"<"*}; hx_text "$hx_one"; hx_line=\${hx_line#"$hx_one"}
+        case $hx_line in
+          "<!--"*) hx_mode=comment hx_line=\${hx_line#????};;
+          "<![CDATA["*) hx_mode=cdata hx_line=\${hx_line#?????????};;
+          ?*) hx_mode=tag hx_tag= hx_line=\${hx_line#?};;
+        esac;;
+    esac; done
+  done <"$1"
+}`;
+
+/**
+ * Defines `hx_read ROOT FILE...`, which follows includes and prints the properties whose names match the shell `patterns`, and
+ * `unread FILE` for each file that it cannot read. ROOT is put before absolute includes. Afterwards `$hx_refs` lists the variables used.
+ */
+export function defineSiteFilter(patterns: readonly string[]): string {
+  return `hx_nl='
+'
+${[dropFencingArguments, printProperty(patterns), readAttribute, addText, handleTag, scanFile].join("\n")}
+hx_read() {
+  hx_root=$1 hx_refs=" " hx_again=1; shift
+  while [ "$hx_again" ]; do
+    hx_again= hx_out=
+    for hx_site; do
+      if [ -r "$hx_site" ]; then hx_file "$hx_site" 0; elif [ -e "$hx_site" ]; then hx_out="$hx_out""unread $hx_site$hx_nl"; fi
+    done
+  done
+  printf %s "$hx_out"; hx_value= hx_plain= hx_tag= hx_rest= hx_got= hx_one= hx_arg=
+}`;
+}
