@@ -281,6 +281,8 @@ export const requests = {
           .optional(),
         /** Names of the cluster, its hosts, addresses and people are replaced, to show it to strangers. */
         isAnonymous: z.boolean().optional(),
+        /** Of a JSON report. Default: 2. */
+        schemaVersion: z.literal([1, 2]).optional(),
       })
       .strict(),
     /** Null when the person closed the save dialog. */

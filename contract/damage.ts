@@ -8,5 +8,7 @@ export const damageSchema = z.object({
   file: z.string(),
   /** What is used in its place, and where what was found is kept. */
   sentence: sentenceSchema,
+  /** The file is intact, but a newer version wrote it while this one runs. This cannot be acknowledged. */
+  isNewer: z.literal(true).optional(),
 });
 export type Damage = z.infer<typeof damageSchema>;

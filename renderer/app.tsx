@@ -100,12 +100,14 @@ function Notices(): ReactElement {
         </Alert>
       )}
       <UpcomingActs />
-      {damage.map(({ damageId, sentence }) => (
-        <Alert key={damageId} color="red" title={word("ui/damage")}>
+      {damage.map(({ damageId, sentence, isNewer }) => (
+        <Alert key={damageId} color="red" title={word(isNewer ? "store/newer.title" : "ui/damage")}>
           <Text size="sm">{said(sentence)}</Text>
-          <Button variant="default" mt="xs" onClick={() => void acknowledgeDamage(damageId)}>
-            {word("ui/damage.seen")}
-          </Button>
+          {!isNewer && (
+            <Button variant="default" mt="xs" onClick={() => void acknowledgeDamage(damageId)}>
+              {word("ui/damage.seen")}
+            </Button>
+          )}
         </Alert>
       ))}
     </>

@@ -25,6 +25,7 @@ const options = {
   port: { type: "string" },
   "accept-host-key": { type: "string", multiple: true },
   format: { type: "string", default: "html" },
+  schema: { type: "string", default: "2" },
   out: { type: "string" },
   since: { type: "string", default: "1d" },
   anonymous: { type: "boolean", default: false },

@@ -79,20 +79,21 @@ const mostPeriodMs = 400 * 86_400_000;
 export async function report(
   context: Context,
   name: string | undefined,
-  given: { readonly format: string; readonly since: string; readonly anonymous: boolean },
+  given: { readonly format: string; readonly since: string; readonly anonymous: boolean; readonly schema: string },
   path: string,
 ): Promise<number> {
   const { parts, tell, language } = context;
   const format = reportFormatSchema.safeParse(given.format);
   const periodMs: number | "last" = given.since === "last" ? "last" : spanMs(given.since);
   const isPeriod = periodMs === "last" || periodMs <= mostPeriodMs;
-  if (!format.success || !isPeriod) return notUnderstood(context.parts, context.tell);
+  const schemaVersion = ([1, 2] as const).find((one) => String(one) === given.schema);
+  if (!format.success || !isPeriod || schemaVersion === undefined) return notUnderstood(context.parts, context.tell);
   if (!existsSync(dirname(path))) {
     parts.err(tell(sentence("cli/no-directory", { directory: dirname(path) })));
     return 3;
   }
   const clusterId = name === undefined ? await allRead(context) : (await assessed(context, name)).clusterId;
-  const asked = { clusterId, format: format.data, language, periodMs, isAnonymous: given.anonymous };
+  const asked = { clusterId, format: format.data, language, periodMs, isAnonymous: given.anonymous, schemaVersion };
   const written = await ask(context, "report:export", asked);
   parts.out(tell(sentence("cli/written", { path: written?.path ?? "" })));
   return 0;

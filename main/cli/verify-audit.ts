@@ -1,6 +1,9 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { sentence, type Sentence } from "../../contract/sentence";
+import { currentFormat } from "../files/format-version";
 import { verifyJournal } from "../recovery/journal-parts";
+import { readLogFormat } from "../store/newer-data";
+import { NewerFormatError } from "../store/store-error";
 import type { CommandParts } from "./context";
 
 /** A chain kept in one place cannot show that its end was cut off; a head that was kept elsewhere, as in a report, can. */
@@ -12,6 +15,11 @@ export function verifyAudit(
 ): number {
   if (!existsSync(path)) {
     parts.err(tell(sentence("cli/no-file", { path })));
+    return 3;
+  }
+  const format = statSync(path).isFile() ? readLogFormat(path) : 0;
+  if (format > currentFormat) {
+    parts.out(`EVENKEEL UNKNOWN - ${tell(new NewerFormatError(path, format, currentFormat).sentence)}`);
     return 3;
   }
   const verified = verifyJournal(path, kept);

@@ -22,6 +22,8 @@ import reportEn from "../report/messages.en.json";
 import reportZh from "../report/messages.zh-CN.json";
 import sshEn from "../ssh/messages.en.json";
 import sshZh from "../ssh/messages.zh-CN.json";
+import retiredEn from "../store/retired-messages.en.json";
+import retiredZh from "../store/retired-messages.zh-CN.json";
 import storeEn from "../store/messages.en.json";
 import storeZh from "../store/messages.zh-CN.json";
 
@@ -33,6 +35,8 @@ function merged(language: Language, own: readonly Catalogue[]): Catalogue {
 /** Every message of the core, in both languages; each code is owned by the folder it is raised in. */
 export const catalogues: Readonly<Record<Language, Catalogue>> = {
   en: merged("en", [
+    // No code raises these any more, but journals of released versions store them.
+    retiredEn,
     sshEn,
     filesEn,
     importEn,
@@ -47,6 +51,7 @@ export const catalogues: Readonly<Record<Language, Catalogue>> = {
     cliEn,
   ]),
   "zh-CN": merged("zh-CN", [
+    retiredZh,
     sshZh,
     filesZh,
     importZh,

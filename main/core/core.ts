@@ -36,7 +36,7 @@ import { withImported } from "./imports";
 import { answerFromKept } from "./kept-secrets";
 import { createPasswords } from "./passwords";
 import { createQuestions } from "./questions";
-import { openStores } from "./stores";
+import { findDataHold, openDataDirectory, openStores } from "./stores";
 import { windowFirst } from "./window-first";
 import { keepPastFigures } from "../monitor/past-figures";
 import { createMonitor } from "../monitor/monitor";
@@ -58,7 +58,6 @@ import { withSecurityKeys } from "../ssh/keys/security-keys";
 import { createSystemSsh } from "../ssh/system/system-ssh";
 import { reachedAs } from "../ssh/config/route";
 import { openAuditLog } from "../store/audit-log";
-import { createDamageLog } from "../store/damage-log";
 import { openDocument } from "../store/durable-file";
 import { createSecretVault } from "../store/secrets";
 
@@ -78,9 +77,11 @@ export function createCore(parts: CoreParts): Core {
     listeners.forEach((listener) => listener(name, payload));
 
   const at = (file: string): string => join(parts.userDataDirectory, file);
-  const damage = createDamageLog(parts.userDataDirectory, () => announce("damage:changed", [...damage.unseen()]));
-  const care = { nowMs: () => clock.nowMs(), noted: damage.note };
+  const { damage, care } = openDataDirectory(parts.userDataDirectory, clock, () =>
+    announce("damage:changed", [...damage.unseen()]),
+  );
   const stores = openStores(at, clock, care);
+  const dataHold = (): ReturnType<typeof findDataHold> => findDataHold(parts.userDataDirectory, stores, damage);
   const { inventory, preferences, debugLog, history, past, knownThen, hosts, mutes, maintenance } = stores;
   const questions = createQuestions({
     newId: randomUUID,
@@ -238,7 +239,7 @@ export function createCore(parts: CoreParts): Core {
         return () => clearInterval(timer);
       },
     }),
-    isReadOnly: () => preferences.read().readOnly,
+    isReadOnly: () => preferences.read().readOnly || dataHold() === "newer",
     engineOf,
     announce: (run) => {
       const { runId, action, target, state, steps } = run;
@@ -257,7 +258,7 @@ export function createCore(parts: CoreParts): Core {
     log: openAuditLog(at("by-itself.log"), automaticRecordSchema),
     clusterOf,
     fleet: () => [...rows.values()],
-    isOff: () => preferences.read().readOnly || preferences.read().automaticOff === true,
+    isOff: () => preferences.read().readOnly || preferences.read().automaticOff === true || dataHold() !== null,
     howEnded: async ({ members }, name) => {
       const member = members.find((one) => one.member === name);
       if (member === undefined) return "untold";

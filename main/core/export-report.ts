@@ -21,6 +21,7 @@ import type { PastStore } from "../store/past";
 import { RequestError } from "./answer";
 import { catalogues } from "./catalogue";
 import type { CoreParts } from "./port";
+import { convertReport, type ReportSchemaVersion } from "./report-compatibility";
 
 const dayMs = 86_400_000;
 
@@ -38,7 +39,7 @@ interface ReportExportParts {
 export async function exportReport(
   parts: ReportExportParts,
   clusters: readonly Cluster[],
-  { clusterId, format, language, periodMs = dayMs, isAnonymous = false }: Takes<"report:export">,
+  { clusterId, format, language, periodMs = dayMs, isAnonymous = false, schemaVersion = 2 }: Takes<"report:export">,
 ): Promise<Gives<"report:export">> {
   const [one] = clusters;
   const isWhole = clusterId === null;
@@ -57,7 +58,7 @@ export async function exportReport(
   const unread = clusters
     .filter((cluster) => !read.includes(cluster))
     .map((cluster, at) => (isAnonymous ? `cluster-${read.length + at + 1}` : cluster.name));
-  writeWhole(path, await written(parts.core, format, { reports, unread }, isWhole));
+  writeWhole(path, await written(parts.core, format, { reports, unread }, isWhole, schemaVersion));
   await parts.reported.update((kept) => made.reduce((all, { reported }) => withReport(all, reported), kept));
   return { path };
 }
@@ -100,6 +101,7 @@ function written(
   format: ReportFormat,
   { reports, unread }: { readonly reports: readonly Report[]; readonly unread: readonly string[] },
   isWhole: boolean,
+  schemaVersion: ReportSchemaVersion,
 ): string | Promise<Uint8Array> {
   const [report] = reports;
   if (report === undefined) throw new Error("a report is of something");
@@ -118,7 +120,12 @@ function written(
     case "figures.csv":
       return figuresAsCsv(reports, catalogue, unread);
     case "json":
-      return isWhole ? fleetAsJson(reports, unread) : reportAsJson(report);
+      return isWhole
+        ? fleetAsJson(
+            reports.map((one) => convertReport(one, schemaVersion)),
+            unread,
+          )
+        : reportAsJson(convertReport(report, schemaVersion));
   }
 }
 

@@ -5,6 +5,9 @@ import { muteSchema, type Mute } from "../../contract/mutes";
 import { maintenanceSchema, type Maintenance } from "../../contract/maintenance";
 import { preferencesSchema, standardPreferences } from "../../contract/preferences";
 import { reportedSchema, type Reported } from "../../contract/report";
+import { createDamageLog, type DamageLog } from "../store/damage-log";
+import { markDirectory } from "../store/directory-format";
+import { checkFile, directoryMarker, findNewerData } from "../store/newer-data";
 import { createDebugLog } from "../store/debug-log";
 import { createHistory } from "../store/history";
 import { createKnownThen } from "../store/known-then";
@@ -23,6 +26,8 @@ const knownThenMaxBytes = 512 * 2 ** 20;
 
 const debugLogMaxBytes = 5 * 2 ** 20;
 
+type Care = Omit<DamageCare<never>, "standIn">;
+
 type Stores = Pick<
   HandlerParts,
   | "inventory"
@@ -37,17 +42,52 @@ type Stores = Pick<
   | "maintenance"
 >;
 
-/** What outlives the app, each in a file of its own; `at` gives the path of a name. */
-export function openStores(
-  at: (file: string) => string,
+/** Opens the data directory. Throws NewerFormatError, before anything is written, if a newer version has used it. */
+export function openDataDirectory(
+  directory: string,
   clock: Clock,
-  care: Omit<DamageCare<never>, "standIn">,
-): Stores {
-  const inventory = openDocument<Cluster[]>(at("inventory.json"), z.array(clusterSchema), [], care);
+  noticesChanged: () => void,
+): { readonly damage: DamageLog; readonly care: Care } {
+  const newer = findNewerData(directory);
+  if (newer !== null) throw newer;
+  const damage = createDamageLog(directory, noticesChanged);
+  return {
+    damage,
+    care: {
+      nowMs: () => clock.nowMs(),
+      noted: damage.note,
+      notedNewer: damage.noteNewer,
+      beforeWrite: () => {
+        const appeared = findNewerData(directory, { skipDatabases: true });
+        if (appeared !== null) throw appeared;
+        markDirectory(directory);
+      },
+    },
+  };
+}
+
+/** Why changes to clusters are held back: `newer` data bars all recoveries, an unconfirmed `fallback` the automatic ones. */
+export function findDataHold(directory: string, stores: Stores, damage: DamageLog): "newer" | "fallback" | null {
+  // A file that changed since the last read is only noticed by reading it.
+  for (const document of [stores.inventory, stores.preferences, stores.hosts, stores.maintenance]) document.read();
+  const newer = checkFile(directory, directoryMarker);
+  if (newer !== null) damage.noteNewer(newer);
+  const notices = damage.unseen();
+  if (notices.some(({ isNewer }) => isNewer)) return "newer";
+  return notices.length > 0 ? "fallback" : null;
+}
+
+/** What outlives the app, each in a file of its own; `at` gives the path of a name. */
+export function openStores(at: (file: string) => string, clock: Clock, care: Care): Stores {
+  const inventory = openDocument<Cluster[]>(at("inventory.json"), z.array(clusterSchema), [], {
+    ...care,
+    // The lost change may have withdrawn a permission, and nothing shows which.
+    standIn: (clusters) => clusters.map(({ automatic: _withdrawn, ...cluster }) => cluster),
+  });
   const preferences = openDocument(at("preferences.json"), preferencesSchema, standardPreferences, {
     ...care,
-    // Whether it was read only is what may have been lost.
-    standIn: (one) => ({ ...one, readOnly: true }),
+    // The lost change may have turned on either switch.
+    standIn: (one) => ({ ...one, readOnly: true, automaticOff: true }),
   });
   const debugLog = createDebugLog({
     path: at("debug.log"),

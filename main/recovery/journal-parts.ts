@@ -2,6 +2,7 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
 import { runRecordSchema, type RunRecord } from "../../contract/recovery";
 import { beginning, chainStart, readChain, type Chain, type ChainPlace } from "../files/chained-lines";
+import { currentFormat, readFormat } from "../files/format-version";
 
 /**
  * A journal is one chain of lines over several files: `journal.log`, which is written, and what was closed before it, the oldest first.
@@ -35,6 +36,10 @@ export function nextPart(path: string): string {
 /** The last word on each run of one file, with where the file ends. */
 export interface Part extends Chain {
   readonly runs: ReadonlyMap<string, RunRecord>;
+  /** The same runs as they were written, with the keys that this version does not know. */
+  readonly stored: ReadonlyMap<string, unknown>;
+  /** Reading stopped at `damagedLine`, but that line is intact: a newer version wrote it. */
+  readonly isNewer: boolean;
 }
 
 /** Of a file that grew beyond its size in an earlier version only the end is looked at for runs; all of it is checked. */
@@ -43,26 +48,42 @@ const mostRecentBytes = 2 ** 25;
 /** Reads one file from a place on; none that is there holds nothing. Throws where it cannot be read. */
 export function readPart(path: string, from: ChainPlace = beginning): Part {
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  const runs = new Map<string, RunRecord>();
+  const stored = new Map<string, unknown>();
   if (size === 0)
-    return { ...beginning, follows: null, damagedLine: null, tornBytes: 0, isUnended: false, runs: new Map() };
+    return {
+      ...beginning,
+      follows: null,
+      damagedLine: null,
+      tornBytes: 0,
+      isUnended: false,
+      runs,
+      stored,
+      isNewer: false,
+    };
   const latest = new Map<string, { readonly run: unknown; readonly line: number }>();
   let line = from.lineCount;
   let read = from.wholeBytes;
+  let isNewer = false;
   const chain = readChain(path, from, (body) => {
     line += 1;
     read += body.length + 66;
     if (read < size - mostRecentBytes) return true;
-    const run = runIn(body);
-    if (run !== null) latest.set(run.runId, { run, line });
-    return run !== null;
+    const { run, format } = parseLine(body);
+    isNewer = format > currentFormat;
+    if (run === null || isNewer) return false;
+    latest.set(run.runId, { run, line });
+    return true;
   });
-  const runs = new Map<string, RunRecord>();
+  let { damagedLine } = chain;
   for (const [runId, { run, line: at }] of latest) {
     const parsed = runRecordSchema.safeParse(run);
-    if (!parsed.success) return { ...chain, damagedLine: Math.min(at, chain.damagedLine ?? at), runs };
-    runs.set(runId, parsed.data);
+    if (parsed.success) {
+      runs.set(runId, parsed.data);
+      stored.set(runId, run);
+    } else if (at < (damagedLine ?? Infinity)) [damagedLine, isNewer] = [at, true];
   }
-  return { ...chain, runs };
+  return { ...chain, damagedLine, runs, stored, isNewer };
 }
 
 /** What earlier versions called the conditions of a step. */
@@ -78,14 +99,15 @@ function named(_key: string, value: unknown): unknown {
 }
 
 /** A line with a right digest over what is no run was written by somebody else. */
-function runIn(body: Buffer): { readonly runId: string } | null {
+function parseLine(body: Buffer): { readonly run: { readonly runId: string } | null; readonly format: number } {
   try {
-    const { run } = JSON.parse(body.toString("utf8"), body.includes('"stillSafe"') ? named : undefined) as {
+    const line = JSON.parse(body.toString("utf8"), body.includes('"stillSafe"') ? named : undefined) as {
       readonly run?: { readonly runId?: unknown };
     };
-    return typeof run?.runId === "string" ? (run as { readonly runId: string }) : null;
+    const run = typeof line.run?.runId === "string" ? (line.run as { readonly runId: string }) : null;
+    return { run, format: readFormat(line) };
   } catch (error) {
-    if (error instanceof SyntaxError) return null;
+    if (error instanceof SyntaxError) return { run: null, format: 0 };
     throw error;
   }
 }

@@ -14,6 +14,8 @@ import type { RunRecord } from "../../contract/recovery";
 import { sentence, type Sentence } from "../../contract/sentence";
 import type { Clock } from "../clock";
 import { chainedLine, chainStart } from "../files/chained-lines";
+import { currentFormat } from "../files/format-version";
+import { restoreUnknownKeys } from "../files/unknown-keys";
 import { syncDirectory, writeWhole } from "../files/synced";
 import { closedParts, nextPart, readPart, type Part } from "./journal-parts";
 import { RecoveryError } from "./recovery-error";
@@ -41,14 +43,21 @@ const standardPartBytes = 2 ** 24;
  */
 export function openJournal(path: string, clock: Clock, partBytes = standardPartBytes): Journal {
   const before = recentBefore(path);
-  let { handle, length, head, runs: latest } = opened(path, before.head);
+  let { handle, length, head, runs: latest, stored } = opened(path, before.head);
+  /** Runs as they were found, so that a later line of the same run keeps the keys that this version does not know. */
+  const found = { known: new Map([...before.runs, ...latest]), stored: new Map([...before.stored, ...stored]) };
   /** What stands in the file before this one. */
   let earlier: ReadonlyMap<string, RunRecord> = before.runs;
   let broken = false;
   let isClosed = false;
 
   const lineOf = (previous: string, run: RunRecord): ReturnType<typeof chainedLine> =>
-    chainedLine(previous, { wallMs: clock.nowMs(), monotonicMs: Math.round(clock.monotonicMs()), run });
+    chainedLine(previous, {
+      format: currentFormat,
+      wallMs: clock.nowMs(),
+      monotonicMs: Math.round(clock.monotonicMs()),
+      run: restoreUnknownKeys(found.stored.get(run.runId), found.known.get(run.runId), run),
+    });
 
   /** Runs that are owed an answer are taken along. Whatever goes wrong, the old file is written on, and closed another time. */
   function beginPart(): void {
@@ -110,27 +119,29 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
   };
 }
 
-interface Before {
-  readonly runs: ReadonlyMap<string, RunRecord>;
+interface Before extends Pick<Part, "runs" | "stored"> {
   /** What the first line of the written file follows; null where that cannot be told. */
   readonly head: string | null;
   readonly problem: Sentence | null;
 }
 
+const nothingBefore: Before = { runs: new Map(), stored: new Map(), head: chainStart, problem: null };
+
 /** The file that was closed last. One that is damaged hides runs that are past, and bars nothing. */
 function recentBefore(path: string): Before {
   const last = closedParts(path).at(-1);
-  if (last === undefined) return { runs: new Map(), head: chainStart, problem: null };
+  if (last === undefined) return nothingBefore;
   try {
-    const { runs, head, damagedLine } = readPart(last);
-    if (damagedLine === null) return { runs, head, problem: null };
-    return { runs, head: null, problem: sentence("recovery/journal-part-damaged", { path: last, line: damagedLine }) };
+    const { runs, stored, head, damagedLine, isNewer } = readPart(last);
+    if (damagedLine === null) return { runs, stored, head, problem: null };
+    const code = isNewer ? "store/journal-newer" : "recovery/journal-part-damaged";
+    return { runs, stored, head: null, problem: sentence(code, { path: last, line: damagedLine }) };
   } catch (error) {
-    return { runs: new Map(), head: null, problem: unreadable(last, error) };
+    return { ...nothingBefore, head: null, problem: unreadable(last, error) };
   }
 }
 
-interface Opened {
+interface Opened extends Pick<Part, "stored"> {
   readonly handle: number;
   readonly length: number;
   readonly head: string;
@@ -150,7 +161,13 @@ function opened(path: string, follows: string | null): Opened {
       const problem = problemOf(path, part, follows);
       if (problem !== null) throw new RecoveryError("journal", problem);
       if (part.tornBytes > 0) ftruncateSync(handle, part.wholeBytes);
-      return { handle, length: part.wholeBytes, head: part.head ?? follows ?? chainStart, runs: new Map(part.runs) };
+      return {
+        handle,
+        length: part.wholeBytes,
+        head: part.head ?? follows ?? chainStart,
+        runs: new Map(part.runs),
+        stored: part.stored,
+      };
     } catch (error) {
       closeSync(handle);
       throw error;
@@ -162,7 +179,11 @@ function opened(path: string, follows: string | null): Opened {
 
 /** Why a file that is written cannot be trusted; null where it can. */
 function problemOf(path: string, part: Part, follows: string | null): Sentence | null {
-  if (part.damagedLine !== null) return sentence("recovery/journal-damaged", { path, line: part.damagedLine });
+  if (part.damagedLine !== null)
+    return sentence(part.isNewer ? "store/journal-newer" : "recovery/journal-damaged", {
+      path,
+      line: part.damagedLine,
+    });
   const isNext = part.follows === null || follows === null || part.follows === follows;
   return isNext ? null : sentence("recovery/journal-damaged", { path, line: 1 });
 }
@@ -182,7 +203,7 @@ function unwritable(path: string, error: unknown): RecoveryError {
  */
 export function readJournal(path: string): Journal {
   let seen = "";
-  let before: Before = { runs: new Map(), head: chainStart, problem: null };
+  let before = nothingBefore;
   let part: Part | null = null;
   let runs = new Map<string, RunRecord>();
   let problem: Sentence | null = null;

@@ -75,6 +75,6 @@ export function fleetAsMarkdown(reports: readonly Report[], catalogue: Catalogue
 }
 
 /** Each as it would stand alone, with its own digest. */
-export function fleetAsJson(reports: readonly Report[], unread: readonly string[]): string {
+export function fleetAsJson(reports: readonly object[], unread: readonly string[]): string {
   return `{"reports":[${reports.map((one) => reportAsJson(one).trimEnd()).join(",")}],"unread":${JSON.stringify(unread)}}\n`;
 }

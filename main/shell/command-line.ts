@@ -10,7 +10,7 @@ import { printPdf } from "./print";
 const withoutDisplay = ["--ozone-platform=headless", "--disable-gpu", "--log-level=3"];
 
 /** Carries out one command without a window and ends with its code. */
-export function runWithoutWindow(cliPath: string, command: readonly string[]): void {
+export function runWithoutWindow(cliPath: string, command: readonly string[], dataDirectory: string): void {
   if (process.platform === "linux" && app.commandLine.getSwitchValue("ozone-platform") !== "headless") {
     const { status } = spawnSync(process.execPath, [...withoutDisplay, ...process.argv.slice(1)], { stdio: "inherit" });
     process.exit(status ?? 3);
@@ -23,7 +23,7 @@ export function runWithoutWindow(cliPath: string, command: readonly string[]): v
   void app.whenReady().then(() => {
     const child = utilityProcess.fork(cliPath, [...command], {
       serviceName: "Evenkeel command",
-      env: { ...process.env, EVENKEEL_USER_DATA: app.getPath("userData") },
+      env: { ...process.env, EVENKEEL_USER_DATA: dataDirectory },
     });
     child.on("message", (message: ToShell) => {
       if (message.kind !== "ask-shell" || message.ask !== "print-pdf") return;

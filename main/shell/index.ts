@@ -2,6 +2,8 @@ import { join } from "node:path";
 import { app, dialog, powerMonitor, type BrowserWindow } from "electron";
 import { version } from "../../package.json";
 import { commandIn } from "../cli/commands";
+import { findNewerData } from "../store/newer-data";
+import { leaveDataDirectory, refuseNewerData } from "./newer-data";
 import { runWithoutWindow } from "./command-line";
 import { serve } from "./serve";
 import { appOrigin, createWindow, lockSession, registerScheme } from "./window";
@@ -29,7 +31,11 @@ const command = commandIn(
   process.argv.slice(1).filter((one) => app.isPackaged || one !== "."),
   app.isPackaged,
 );
-if (command !== null) runWithoutWindow(join(output, "main", "cli.cjs"), command);
+const dataDirectory = app.getPath("userData");
+const newer = findNewerData(dataDirectory);
+if (newer !== null) leaveDataDirectory();
+if (command !== null) runWithoutWindow(join(output, "main", "cli.cjs"), command, dataDirectory);
+else if (newer !== null) void refuseNewerData(newer.sentence);
 else if (app.requestSingleInstanceLock()) void app.whenReady().then(start);
 else app.quit();
 

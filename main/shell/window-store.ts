@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import Store from "electron-store";
+import { currentFormat, isRecord, readFormat } from "../files/format-version";
 import type { WindowPlace } from "./window-place";
 
 /** The window's place between two starts. */
@@ -14,7 +15,8 @@ export interface WindowStore {
  * is lost is a window in the middle. What must not be lost goes through a `Document` of the store.
  */
 export function openWindowStore(directory: string): WindowStore {
-  const open = (): Store<{ place: unknown }> => new Store({ cwd: directory, name: "window", clearInvalidConfig: true });
+  const open = (): Store<{ format: number; place: unknown }> =>
+    new Store({ cwd: directory, name: "window", clearInvalidConfig: true });
   return {
     read: () => {
       try {
@@ -27,7 +29,11 @@ export function openWindowStore(directory: string): WindowStore {
     },
     write: (place) => {
       try {
-        open().set("place", place);
+        const store = open();
+        const stored = store.store;
+        if (readFormat(stored) > currentFormat) return;
+        const { place: before } = stored;
+        store.set({ format: currentFormat, place: { ...(isRecord(before) && before), ...place } });
       } catch (error) {
         console.error(`The window's place is not kept: ${(error as Error).message}`);
       }

@@ -3,7 +3,9 @@ import { closeSync, existsSync, fsyncSync, ftruncateSync, mkdirSync, openSync, r
 import { dirname } from "node:path";
 import type { z } from "zod";
 import { isTorn } from "../files/chained-lines";
-import { StoreError } from "./durable-file";
+import { currentFormat, readFormat } from "../files/format-version";
+import { parseKnown } from "../files/unknown-keys";
+import { NewerFormatError, StoreError } from "./store-error";
 
 /** Says who did what, a line at a time, each chained to the one before it. */
 export interface AuditLog<T> {
@@ -19,7 +21,7 @@ const chainStart = "0".repeat(64);
  * A log that outlives whoever writes it. It is read anew for every line, so that nothing is chained to what another hand has changed;
  * a last line cut short by a crash was never acknowledged and is cut off.
  * ```
- * 5f0c…9a {"previous":"0000…00","record":{…}}
+ * 5f0c…9a {"previous":"0000…00","format":3,"record":{…}}
  * ```
  */
 export function openAuditLog<T>(path: string, schema: z.ZodType<T>): AuditLog<T> {
@@ -27,6 +29,11 @@ export function openAuditLog<T>(path: string, schema: z.ZodType<T>): AuditLog<T>
     const bytes = existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
     const whole = bytes.subarray(0, bytes.lastIndexOf(0x0a) + 1);
     const chain = verifyAuditLog(whole.toString("utf8"), schema);
+    if (chain.unknown !== null) {
+      const { line, format } = chain.unknown;
+      if (format > currentFormat) throw new NewerFormatError(path, format, currentFormat);
+      throw new StoreError("audit-unknown-record", { path, line });
+    }
     const tail = bytes.subarray(whole.length);
     const damagedLine = chain.damagedLine ?? (isTorn(tail, chain.head) ? null : chain.records.length + 1);
     if (damagedLine !== null) throw new StoreError("audit-damaged", { path, line: damagedLine });
@@ -37,7 +44,7 @@ export function openAuditLog<T>(path: string, schema: z.ZodType<T>): AuditLog<T>
     append: (record) => {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       const { head, wholeBytes } = read();
-      const body = JSON.stringify({ previous: head, record });
+      const body = JSON.stringify({ previous: head, format: currentFormat, record });
       const line = Buffer.from(`${digestOf(body)} ${body}\n`);
       const handle = openSync(path, "a", 0o600);
       try {
@@ -60,28 +67,34 @@ interface Chain<T> {
   readonly wholeBytes: number;
 }
 
+interface Verified<T> extends Omit<Chain<T>, "wholeBytes"> {
+  readonly damagedLine: number | null;
+  /** The first line that is intact but that this version cannot read. */
+  readonly unknown: { readonly line: number; readonly format: number } | null;
+}
+
 /** Pure. Checks every line's digest and its link to the line before; lines are counted from 1. */
-export function verifyAuditLog<T>(
-  text: string,
-  schema: z.ZodType<T>,
-): Omit<Chain<T>, "wholeBytes"> & { readonly damagedLine: number | null } {
+export function verifyAuditLog<T>(text: string, schema: z.ZodType<T>): Verified<T> {
   const records: T[] = [];
   let head = chainStart;
   for (const [index, line] of text.split("\n").slice(0, -1).entries()) {
-    const record = recordOf(line, head, schema);
-    if (record === null) return { records, head, damagedLine: index + 1 };
+    const body = parseLine(line, head);
+    if (body === null) return { records, head, damagedLine: index + 1, unknown: null };
+    const format = readFormat(body);
+    const record = format > currentFormat ? null : parseKnown(schema, body.record);
+    if (record === null) return { records, head, damagedLine: null, unknown: { line: index + 1, format } };
     head = line.slice(0, 64);
-    records.push(record);
+    records.push(record.value);
   }
-  return { records, head, damagedLine: null };
+  return { records, head, damagedLine: null, unknown: null };
 }
 
-function recordOf<T>(line: string, previous: string, schema: z.ZodType<T>): T | null {
+/** Null if the line's digest or its link to the previous line is wrong. */
+function parseLine(line: string, previous: string): { readonly record?: unknown } | null {
   const body = line.slice(65);
   if (line[64] !== " " || digestOf(body) !== line.slice(0, 64)) return null;
   const parsed = JSON.parse(body) as { readonly previous?: unknown; readonly record?: unknown };
-  const record = schema.safeParse(parsed.record);
-  return parsed.previous === previous && record.success ? record.data : null;
+  return parsed.previous === previous ? parsed : null;
 }
 
 function digestOf(body: string): string {

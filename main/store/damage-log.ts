@@ -1,10 +1,11 @@
 import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { Damage } from "../../contract/damage";
-import { sentence } from "../../contract/sentence";
+import { sentence, type Code } from "../../contract/sentence";
+import type { NewerFormatError } from "./store-error";
 
-/** What stands in for a damaged file. */
-const standIns = ["copy-before", "nothing"] as const;
+/** What stands in for a damaged file. `missing`: the file was gone, and its backup stands in. */
+const standIns = ["copy-before", "nothing", "missing"] as const;
 type StandIn = (typeof standIns)[number];
 
 /** A file was not what had been written there, and was moved aside. */
@@ -17,6 +18,8 @@ export interface Found {
 /** Remembers damaged files until a person says that they have seen it, over restarts and for every process of the user. */
 export interface DamageLog {
   note(found: Found): void;
+  /** Reported until this process ends; it cannot be acknowledged. */
+  noteNewer(newer: NewerFormatError): void;
   /** Oldest first. */
   unseen(): readonly Damage[];
   acknowledge(damageId: string): void;
@@ -35,12 +38,14 @@ export function createDamageLog(directory: string, changed: () => void): DamageL
   const folder = join(directory, damagedFolder);
   /** What could not be kept on the disk is told for as long as this process lives. */
   const unkept = new Set<string>();
+  const newerFiles = new Map<string, Damage>();
   const names = (): readonly string[] =>
     [...new Set([...namesIn(folder), ...unkept])].filter((name) => standInOf(name) !== undefined);
   return {
     note: ({ aside, standIn }) => {
       const name = `${basename(aside)}.${standIn}`;
       try {
+        mkdirSync(folder, { recursive: true, mode: 0o700 });
         writeFileSync(join(folder, name), "", { mode: 0o600 });
       } catch {
         // Told all the same; what keeps it from the disk is said wherever something is to be written.
@@ -48,10 +53,18 @@ export function createDamageLog(directory: string, changed: () => void): DamageL
       }
       changed();
     },
-    unseen: () =>
-      names()
+    noteNewer: ({ path, sentence: reason }) => {
+      const file = basename(path);
+      if (newerFiles.has(file)) return;
+      newerFiles.set(file, { damageId: `${file}.newer`, file, sentence: reason, isNewer: true });
+      changed();
+    },
+    unseen: () => [
+      ...names()
         .toSorted(byTime)
         .map((name) => told(directory, folder, name)),
+      ...newerFiles.values(),
+    ],
     acknowledge: (damageId) => {
       if (!names().includes(damageId)) return;
       unkept.delete(damageId);
@@ -101,9 +114,14 @@ function told(directory: string, folder: string, name: string): Damage {
   const movedName = name.slice(0, -standIn.length - 1);
   const file = movedName.replace(/(?:\.bak)?\.\d+$/, "");
   const facts = { path: join(directory, file), aside: join(folder, movedName) };
-  const codes =
-    file === "preferences.json"
-      ? ({ "copy-before": "store/settings-damaged.copy-before", nothing: "store/settings-damaged.nothing" } as const)
-      : ({ "copy-before": "store/damaged.copy-before", nothing: "store/damaged.nothing" } as const);
-  return { damageId: name, file, sentence: sentence(codes[standIn], facts) };
+  const about = file === "preferences.json" ? "settings-damaged" : "damaged";
+  return {
+    damageId: name,
+    file,
+    sentence: sentence(`store/${about}.${standIn}`, { ...facts, paused: describePause(file) }),
+  };
+}
+
+function describePause(file: string): Code {
+  return file === "inventory.json" ? "store/automatic-withdrawn" : "store/automatic-paused";
 }

@@ -1,5 +1,6 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, statSync } from "node:fs";
 import { redactAll } from "../../contract/redact";
+import { currentFormat } from "../files/format-version";
 
 /** What the core did, a line of JSON each, for a person who looks for the cause of a fault. Off unless a person wants it. */
 export interface DebugLog {
@@ -17,7 +18,7 @@ export interface DebugLogParts {
   readonly maxBytes: number;
 }
 
-/** Lines read `{"at":"2026-01-31T03:00:00.000Z","event":"request","name":"fleet:read","tookMs":3}`, with secrets taken out. */
+/** Lines read `{"at":"2026-01-31T03:00:00.000Z","event":"request","name":"fleet:read","tookMs":3,"format":3}`, with secrets taken out. */
 export function createDebugLog({ path, isOn, nowMs, maxBytes }: DebugLogParts): DebugLog {
   const before = `${path}.1`;
   let problem: string | null = null;
@@ -30,7 +31,7 @@ export function createDebugLog({ path, isOn, nowMs, maxBytes }: DebugLogParts): 
   return {
     note: (event, facts) => {
       if (!isOn()) return;
-      const line = `${JSON.stringify(redactAll({ at: new Date(nowMs()).toISOString(), event, ...facts }))}\n`;
+      const line = `${JSON.stringify(redactAll({ at: new Date(nowMs()).toISOString(), event, ...facts, format: currentFormat }))}\n`;
       try {
         if (existsSync(path) && statSync(path).size + Buffer.byteLength(line) > maxBytes) renameSync(path, before);
         appendFileSync(path, line, { mode: 0o600 });

@@ -1,35 +1,16 @@
-import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
+import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { randomUUID } from "node:crypto";
 import { dirname } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { z } from "zod";
-import { sentence, type Fact, type Sentence } from "../../contract/sentence";
+import { currentFormat, readFormat, stampFormat } from "../files/format-version";
 import { syncDirectory, writeSynced } from "../files/synced";
+import { parseKnown, restoreUnknownKeys } from "../files/unknown-keys";
 import { moveAside, wasMovedAside, type Found } from "./damage-log";
 import { takeLock, type Lock } from "./lock";
+import { NewerFormatError, StoreError } from "./store-error";
 
-export type StoreErrorKind =
-  | "unwritable"
-  | "in-use"
-  | "audit-damaged"
-  | "secrets-no-desktop"
-  | "secrets-unavailable"
-  | "secrets-plain-text"
-  | "secrets-foreign";
-
-/** A file of Evenkeel's own could not be kept or read; what was there before is still there. */
-export class StoreError extends Error {
-  constructor(
-    readonly kind: StoreErrorKind,
-    readonly facts: Readonly<Record<string, Fact>>,
-  ) {
-    super(`${kind} ${JSON.stringify(facts)}`);
-    this.name = "StoreError";
-  }
-  get sentence(): Sentence {
-    return sentence(`store/${this.kind}`, this.facts);
-  }
-}
+export { StoreError };
 
 /** One JSON document on disk, checked against its schema whenever it is read or written. */
 export interface Document<T> {
@@ -47,30 +28,52 @@ export interface DamageCare<T> {
   readonly noted: (found: Found) => void;
   /** What stands in for a damaged file, made of the copy before it or of the standard, until a value is written again. */
   readonly standIn?: (value: T) => T;
+  /** A newer version replaced the file while this one runs. The last value is still served, and writes are refused. */
+  readonly notedNewer?: (newer: NewerFormatError) => void;
+  /** Called before anything is written; throws StoreError to refuse the write. */
+  readonly beforeWrite?: () => void;
+  /** The format of this file, if it does not follow `currentFormat`. */
+  readonly format?: number;
 }
 
 /**
  * Opens a document. General settings libraries replace their file with a truncated one on a full disk and report success, so this writes
  * aside, reads back and compares before it takes the place of the old file, and keeps the copy before as `.bak`.
+ * Throws NewerFormatError if a newer version wrote the file.
  */
 export function openDocument<T>(path: string, schema: z.ZodType<T>, standard: T, care: DamageCare<T>): Document<T> {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  let value = load(path, schema, standard, care);
+  let loaded = load(path, schema, standard, care);
   let seen = stampOf(path);
+  let newer: NewerFormatError | null = null;
   const read = (): T => {
-    const stamp = stampOf(path);
-    if (stamp !== seen) {
-      value = load(path, schema, standard, care);
-      seen = stampOf(path);
+    if (stampOf(path) === seen) return loaded.value;
+    try {
+      loaded = load(path, schema, standard, care);
+      newer = null;
+    } catch (error) {
+      if (!(error instanceof NewerFormatError)) throw error;
+      newer = error;
     }
+    seen = stampOf(path);
+    if (newer !== null) care.notedNewer?.(newer);
+    return loaded.value;
+  };
+  const readForUpdate = (): T => {
+    const value = read();
+    if (newer !== null) throw newer;
     return value;
   };
   const update = async (change: (now: T) => T): Promise<T> => {
+    readForUpdate();
+    care.beforeWrite?.();
     const release = await lockFor(path);
     try {
-      const next = schema.parse(change(read()));
-      replace(path, `${JSON.stringify(next, null, 2)}\n`);
-      value = next;
+      const next = schema.parse(change(readForUpdate()));
+      const stored = stampFormat(restoreUnknownKeys(loaded.stored, loaded.known, next), care.format ?? currentFormat);
+      replace(path, `${JSON.stringify(stored, null, 2)}\n`);
+      rmSync(backupInUse(path), { force: true });
+      loaded = { stored, known: next, value: next };
       seen = stampOf(path);
       return next;
     } finally {
@@ -113,26 +116,61 @@ async function lockFor(path: string): Promise<() => void> {
   }
 }
 
-/** The file, else the copy before it, else the standard; a damaged file is moved aside, never overwritten, and told of. */
-function load<T>(path: string, schema: z.ZodType<T>, standard: T, care: DamageCare<T>): T {
-  let found: { readonly value: T } | null = null;
-  const moved: string[] = [];
-  for (const candidate of [path, `${path}.bak`]) {
-    if (found !== null || !existsSync(candidate)) continue;
-    found = parse(readFileSync(candidate, "utf8"), schema);
-    if (found === null) moved.push(moveAside(candidate, care.nowMs()));
-  }
-  const [aside] = moved;
-  if (aside !== undefined) care.noted({ path, aside, standIn: found === null ? "nothing" : "copy-before" });
-  const value = found === null ? standard : found.value;
-  const isOfDamage = care.standIn !== undefined && !existsSync(path) && wasMovedAside(path);
-  return isOfDamage ? care.standIn(value) : value;
+interface Parsed<T> {
+  /** The JSON as it is on disk, with the keys that this version does not know. */
+  readonly stored: unknown;
+  readonly known: T;
 }
 
-function parse<T>(text: string, schema: z.ZodType<T>): { readonly value: T } | null {
+/** An empty file that exists while the backup stands in for the file, so that the fallback is reported once. */
+function backupInUse(path: string): string {
+  return `${path}.bak.in-use`;
+}
+
+/** The file, else its backup, else the default. A corrupt file is moved aside, never overwritten, and every fallback is reported. */
+function load<T>(
+  path: string,
+  schema: z.ZodType<T>,
+  standard: T,
+  care: DamageCare<T>,
+): Parsed<T> & { readonly value: T } {
+  const parse = (file: string): Parsed<T> | null => parseFile(file, schema, care.format ?? currentFormat);
+  const current = parse(path);
+  if (current !== null) {
+    if (existsSync(backupInUse(path))) rmSync(backupInUse(path), { force: true });
+    return { ...current, value: current.known };
+  }
+  const backup = parse(`${path}.bak`);
+  const corrupt = (backup === null ? [path, `${path}.bak`] : [path]).filter((file) => existsSync(file));
+  const [aside] = corrupt.map((file) => moveAside(file, care.nowMs()));
+  if (aside !== undefined) care.noted({ path, aside, standIn: backup === null ? "nothing" : "copy-before" });
+  if (backup !== null && !existsSync(backupInUse(path))) {
+    if (aside === undefined) care.noted({ path, aside: `${path}.${care.nowMs()}`, standIn: "missing" });
+    markBackupInUse(path);
+  }
+  const found = backup ?? { stored: undefined, known: standard };
+  const isFallback = backup !== null || wasMovedAside(path);
+  return { ...found, value: isFallback && care.standIn !== undefined ? care.standIn(found.known) : found.known };
+}
+
+function markBackupInUse(path: string): void {
   try {
-    const parsed = schema.safeParse(JSON.parse(text));
-    return parsed.success ? { value: parsed.data } : null;
+    writeFileSync(backupInUse(path), "", { mode: 0o600 });
+  } catch (error) {
+    // On a full or read-only disk the fallback is reported again at the next start, which is safe.
+    if (!(error instanceof Error && "syscall" in error)) throw error;
+  }
+}
+
+/** Null if the file is missing or corrupt. Throws NewerFormatError. */
+function parseFile<T>(path: string, schema: z.ZodType<T>, supported: number): Parsed<T> | null {
+  if (!existsSync(path)) return null;
+  try {
+    const stored: unknown = JSON.parse(readFileSync(path, "utf8"));
+    const format = readFormat(stored);
+    if (format > supported) throw new NewerFormatError(path, format, supported);
+    const parsed = parseKnown(schema, stored);
+    return parsed === null ? null : { stored, known: parsed.value };
   } catch (error) {
     if (error instanceof SyntaxError) return null;
     throw error;

@@ -3,7 +3,7 @@ import { deflateRaw, inflateRaw } from "node:zlib";
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import { assessmentSchema, type Assessment } from "../../contract/assessment";
 import { sentence, type Sentence } from "../../contract/sentence";
-import { openSqlite, usedBytes } from "./sqlite-file";
+import { openSqlite, refuseIfUpgraded, usedBytes } from "./sqlite-file";
 
 /** What was known of every cluster at many moments, whole: a past moment is shown by the same pages as now. */
 export interface KnownThen {
@@ -67,6 +67,7 @@ export function createKnownThen(parts: KnownThenParts): KnownThen {
     // Of raw answers only those of findings are kept, with the past.
     const told = await pack(JSON.stringify({ ...assessment, evidence: [], recoveries: [] }));
     const database = await opened();
+    refuseIfUpgraded(database);
     database
       .prepare("INSERT OR REPLACE INTO known (cluster, taken, kind, told) VALUES (?, ?, ?, ?)")
       .run(clusterId, changedAtMs ?? takenAt, kind, told);

@@ -1,5 +1,6 @@
 import { linkSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
+import { currentFormat } from "../files/format-version";
 import { writeSynced } from "../files/synced";
 
 /** Who holds a lock. `startedAt` tells a process from a later one with the same number; null where the system does not say. */
@@ -39,7 +40,7 @@ export function takeLock(path: string, token: string): Lock {
   const own = `${path}.${token}`;
   try {
     // On the disk before it has its name: no power cut can leave a lock that does not say whose it is.
-    writeSynced(own, Buffer.from(JSON.stringify(self)));
+    writeSynced(own, Buffer.from(JSON.stringify({ ...self, format: currentFormat })));
     for (let attempt = 0; attempt < 3; attempt += 1) {
       if (linked(own, path)) return { kind: "held", release: () => release(path, token) };
       const text = textOf(path);

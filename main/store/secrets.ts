@@ -5,6 +5,7 @@ import { z } from "zod";
 import { secretNameSchema, type KeptSecrets, type KeyStorageState, type SecretName } from "../../contract/secrets";
 import { sentence, type Sentence } from "../../contract/sentence";
 import { openDocument, StoreError, type Document } from "./durable-file";
+import { secretsFormat } from "./newer-data";
 
 /** The operating system's storage of keys, as the desktop offers it. */
 export interface KeyStorage {
@@ -40,7 +41,7 @@ export interface SecretVault {
 const base64 = z.string().regex(/^[A-Za-z0-9+/]+=*$/);
 const fileSchema = z
   .object({
-    format: z.literal(1),
+    format: z.literal(secretsFormat),
     /** The key of all entries, sealed by the key storage; null when nothing is kept. */
     key: base64.nullable(),
     entries: z.array(
@@ -51,7 +52,7 @@ const fileSchema = z
 type VaultFile = z.infer<typeof fileSchema>;
 type Entry = VaultFile["entries"][number];
 
-const empty: VaultFile = { format: 1, key: null, entries: [] };
+const empty: VaultFile = { format: secretsFormat, key: null, entries: [] };
 const cipher = "aes-256-gcm";
 const keyBytes = 32;
 const nonceBytes = 12;
@@ -75,6 +76,7 @@ export function createSecretVault(parts: {
   function file(): Document<VaultFile> {
     return (document ??= openDocument(path, fileSchema, empty, {
       nowMs,
+      format: secretsFormat,
       noted: ({ standIn }) => {
         if (standIn === "nothing")
           moved = sentence("store/secrets-damaged", { path, aside: join(dirname(path), "damaged") });

@@ -1,6 +1,9 @@
 import { existsSync, mkdirSync, renameSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
+import { currentFormat } from "../files/format-version";
+import { readDatabaseFormat } from "./newer-data";
+import { NewerFormatError } from "./store-error";
 
 export interface SqliteFile {
   readonly path: string;
@@ -12,17 +15,19 @@ export interface SqliteFile {
 }
 
 const manners = `
+  PRAGMA busy_timeout = 2000;
   PRAGMA journal_mode = WAL;
-  PRAGMA synchronous = NORMAL;
-  PRAGMA busy_timeout = 2000;`;
+  PRAGMA synchronous = NORMAL;`;
 
-/** Opens the file and gives what `prepare` makes of it. A damaged one is moved aside, `movedAside` is told where to, and it begins anew. */
+/** Opens the file and gives what `prepare` makes of it. A damaged one is moved aside, `movedAside` is told where to, and a new one is started. Throws NewerFormatError. */
 export async function openSqlite<T>(
   file: SqliteFile,
   prepare: (database: DatabaseSyncInstance) => T,
   movedAside: (path: string) => void,
 ): Promise<T> {
   const sqlite = await import("@photostructure/sqlite");
+  const format = readDatabaseFormat(file.path);
+  if (format > currentFormat) throw new NewerFormatError(file.path, format, currentFormat);
   mkdirSync(dirname(file.path), { recursive: true, mode: 0o700 });
   const start = (): T => {
     const database = new sqlite.DatabaseSync(file.path);
@@ -31,6 +36,7 @@ export async function openSqlite<T>(
       const [checked] = database.prepare("PRAGMA quick_check(1)").all() as readonly { quick_check: string }[];
       if (checked?.quick_check !== "ok")
         throw new Error(`database disk image is malformed: ${checked?.quick_check ?? ""}`);
+      if (readPragma(database, "user_version") < currentFormat) database.exec(`PRAGMA user_version = ${currentFormat}`);
       const { page_size: pageBytes } = database.prepare("PRAGMA page_size").get() as { page_size: number };
       database.exec(`PRAGMA max_page_count = ${Math.max(1, Math.floor(file.maxBytes / pageBytes))}`);
       return prepare(database);
@@ -64,6 +70,7 @@ function moveAside(path: string, nowMs: number): string {
 export function inTransaction(database: DatabaseSyncInstance, work: () => void): void {
   database.exec("BEGIN IMMEDIATE");
   try {
+    refuseIfUpgraded(database);
     work();
     database.exec("COMMIT");
   } catch (error) {
@@ -73,9 +80,18 @@ export function inTransaction(database: DatabaseSyncInstance, work: () => void):
   }
 }
 
+/** Throws NewerFormatError if a newer version has upgraded the database since it was opened here. */
+export function refuseIfUpgraded(database: DatabaseSyncInstance): void {
+  const format = readPragma(database, "user_version");
+  if (format > currentFormat) throw new NewerFormatError(database.location() ?? "", format, currentFormat);
+}
+
 /** Of the file, without the pages that are free to be used again. */
 export function usedBytes(database: DatabaseSyncInstance): number {
-  const pragma = (name: string): number =>
-    Number(Object.values(database.prepare(`PRAGMA ${name}`).get() as Record<string, number>)[0]);
+  const pragma = (name: string): number => readPragma(database, name);
   return (pragma("page_count") - pragma("freelist_count")) * pragma("page_size");
+}
+
+function readPragma(database: DatabaseSyncInstance, name: string): number {
+  return Number(Object.values(database.prepare(`PRAGMA ${name}`).get() as Record<string, number>)[0]);
 }

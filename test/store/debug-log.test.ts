@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { createCore } from "../../main/core/core";
+import { currentFormat } from "../../main/files/format-version";
 import { createDebugLog } from "../../main/store/debug-log";
 import { noKeyStorage } from "../../main/store/secrets";
 import { standardPreferences } from "../../contract/preferences";
@@ -22,7 +23,7 @@ it("writes nothing while it is off, keeps to its size, and holds no secret", () 
   expect(Math.max(statSync(path).size, statSync(`${path}.1`).size)).toBeLessThanOrEqual(2_000);
   const { lines, problem } = log.read();
   expect([JSON.parse(lines.at(-1) ?? ""), problem]).toEqual([
-    { at: "1970-01-01T00:00:00.000Z", event: "x", count: 199, said: "password=[removed]" },
+    { at: "1970-01-01T00:00:00.000Z", event: "x", count: 199, said: "password=[removed]", format: currentFormat },
     null,
   ]);
   expect(lines.join("\n")).not.toContain("hunter2");

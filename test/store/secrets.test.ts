@@ -177,7 +177,7 @@ describe("a file that is not this desktop's", () => {
   it.each([
     ["cut off", (text: string) => text.slice(0, text.length / 2)],
     ["empty", () => ""],
-    ["of another format", (text: string) => text.replace('"format": 1', '"format": 2')],
+    ["of a format that never existed", (text: string) => text.replace('"format": 1', '"format": 0')],
     ["not JSON", () => "\0\0\0\0"],
     ["of another shape", () => "[]"],
   ])("damaged (%s), with the copy before too, is moved aside and told; nothing stands still", async (_name, damage) => {
@@ -193,6 +193,17 @@ describe("a file that is not this desktop's", () => {
     await keep(vault, ofHost);
     expect(await found(vault, ofHost)).toBe(secret);
     expect((await vault.read()).problem).toBeNull();
+  });
+
+  it("of a newer format is named as newer and left as it is", async () => {
+    await keep(vaultOn(fakeKeyStorage("me")), ofHost);
+    const newer = readFileSync(path, "utf8").replace('"format": 1', '"format": 2');
+    writeFileSync(path, newer);
+    const vault = vaultOn(fakeKeyStorage("me"));
+    expect(await vault.read()).toMatchObject({ kept: [], problem: { code: "store/newer" } });
+    await expect(keep(vault, ofHost)).rejects.toMatchObject({ kind: "newer" });
+    await expect(vault.forget(null)).rejects.toMatchObject({ kind: "newer" });
+    expect(readFileSync(path, "utf8")).toBe(newer);
   });
 
   it("damaged with a good copy before it gives the copy", async () => {

@@ -1,0 +1,26 @@
+/**
+ * The format this version writes. Formats 1 and 2 stored no number. Raise it only for a change that an older version would misread:
+ * a new optional key needs no new format, because unknown keys survive a rewrite. See docs/upgrades.md.
+ */
+export const currentFormat = 3;
+
+/** The highest `format` of a JSON object, or of the entries of a list; 0 if it has none. */
+export function readFormat(value: unknown): number {
+  const entries: readonly unknown[] = Array.isArray(value) ? value : [value];
+  return entries.reduce<number>(
+    (highest, entry) =>
+      isRecord(entry) && typeof entry["format"] === "number" ? Math.max(highest, entry["format"]) : highest,
+    0,
+  );
+}
+
+/** Adds `format` to an object, or to each entry of a list. A list stays a list, so that the previous release can still read it. */
+export function stampFormat(value: unknown, format: number): unknown {
+  // Spread twice: `format` comes first in the file, and replaces an older number.
+  const stamp = (entry: unknown): unknown => (isRecord(entry) ? { ...{ format }, ...entry, ...{ format } } : entry);
+  return Array.isArray(value) ? value.map(stamp) : stamp(value);
+}
+
+export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,26 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { currentFormat, isRecord, readFormat, stampFormat } from "../files/format-version";
+import { writeWhole } from "./durable-file";
+import { directoryMarker } from "./newer-data";
+import { NewerFormatError } from "./store-error";
+
+/** Records this version's format for the whole directory, before a file in it is written. Throws StoreError, also if it is newer. */
+export function markDirectory(directory: string): void {
+  const path = join(directory, directoryMarker);
+  const marker = existsSync(path) ? parseMarker(readFileSync(path, "utf8")) : {};
+  const format = readFormat(marker);
+  if (format > currentFormat) throw new NewerFormatError(path, format, currentFormat);
+  if (format < currentFormat) writeWhole(path, `${JSON.stringify(stampFormat(marker, currentFormat))}\n`);
+}
+
+/** A corrupt marker is written again: it holds no user data, and every file carries its own format too. */
+function parseMarker(text: string): object {
+  try {
+    const marker: unknown = JSON.parse(text);
+    return isRecord(marker) ? marker : {};
+  } catch (error) {
+    if (error instanceof SyntaxError) return {};
+    throw error;
+  }
+}

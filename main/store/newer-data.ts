@@ -1,0 +1,123 @@
+import { closeSync, fstatSync, openSync, readdirSync, readFileSync, readSync } from "node:fs";
+import { join } from "node:path";
+import { currentFormat, readFormat } from "../files/format-version";
+import { NewerFormatError } from "./store-error";
+
+/** Holds the format of the directory as a whole, which covers empty lists and files that only a later version knows. */
+export const directoryMarker = "format.json";
+/** secrets.json had a version before the other files, and counts on its own. */
+export const secretsFormat = 1;
+
+const documentName =
+  /^(?:format|inventory|preferences|hosts|mutes|maintenance|reported|certificates|secrets|window)\.json(?:\.bak)?$/;
+const logName = /^(?:journal(?:-\d+)?|by-itself|changes|certificates|host-keys|debug)\.log$/;
+const databaseName = /^(?:history|past|known)\.sqlite$/;
+
+/**
+ * Finds a file of the data directory that a newer version wrote; null if there is none.
+ * It only reads, takes no lock and opens no database, so the directory stays byte-identical.
+ * A process that has a database open must skip them: on POSIX, closing any descriptor of a file drops SQLite's locks on it.
+ */
+export function findNewerData(directory: string, { skipDatabases = false } = {}): NewerFormatError | null {
+  for (const name of (unlessUnreadable(() => readdirSync(directory)) ?? []).sort()) {
+    const newer = skipDatabases && databaseName.test(name) ? null : checkFile(directory, name);
+    if (newer !== null) return newer;
+  }
+  return null;
+}
+
+export function checkFile(directory: string, name: string): NewerFormatError | null {
+  const path = join(directory, name);
+  const supported = name.startsWith("secrets.") ? secretsFormat : currentFormat;
+  const format = unlessUnreadable(() => {
+    if (documentName.test(name)) return readJsonFormat(readFileSync(path, "utf8"), supported);
+    if (logName.test(name)) return readLogFormat(path);
+    return databaseName.test(name) ? readDatabaseFormat(path) : 0;
+  });
+  return format !== null && format > supported ? new NewerFormatError(path, format, supported) : null;
+}
+
+/** A file that is missing or cannot be read shows no format. The store that opens it reports the error. */
+function unlessUnreadable<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof Error && "syscall" in error) return null;
+    throw error;
+  }
+}
+
+/** 0 unless it may be above `supported`: the search spares parsing a long host list twice at every start. */
+function readJsonFormat(text: string, supported: number): number {
+  const numbers = [...text.matchAll(/"format"\s*:\s*(\d+)/g)];
+  if (!numbers.some(([, number]) => Number(number) > supported)) return 0;
+  try {
+    return readFormat(JSON.parse(text));
+  } catch (error) {
+    if (error instanceof SyntaxError) return 0;
+    throw error;
+  }
+}
+
+/** No version appends to a newer version's lines, so they are at the end. The longest line, a run, is far shorter than this. */
+const logTailBytes = 2 ** 21;
+
+/** The highest format among the last lines of a log, whose JSON may follow a digest. */
+export function readLogFormat(path: string): number {
+  const tail = withFile(path, (handle) => {
+    const { size } = fstatSync(handle);
+    return readAt(handle, Math.max(0, size - logTailBytes), Math.min(size, logTailBytes));
+  });
+  return tail
+    .toString("utf8")
+    .split("\n")
+    .map((line) => readJsonFormat(line.replace(/^[0-9a-f]{64} /, ""), currentFormat))
+    .reduce((highest, format) => Math.max(highest, format), 0);
+}
+
+const sqliteMagic = "SQLite format 3\0";
+const userVersionOffset = 60;
+const walHeaderBytes = 32;
+const frameHeaderBytes = 24;
+
+/**
+ * `PRAGMA user_version`, read from the bytes as https://sqlite.org/fileformat2.html describes them: opening the database, even read-only,
+ * creates or changes its -wal and -shm files. After a crash the newest copy of page 1 is in the write-ahead log.
+ */
+export function readDatabaseFormat(path: string): number {
+  const inFile = unlessUnreadable(() => withFile(path, (handle) => readUserVersion(handle, 0))) ?? 0;
+  return Math.max(inFile, unlessUnreadable(() => withFile(`${path}-wal`, readWalUserVersion)) ?? 0);
+}
+
+function readUserVersion(handle: number, pageOffset: number): number {
+  const header = readAt(handle, pageOffset, userVersionOffset + 4);
+  const isHeader = header.length === userVersionOffset + 4 && header.toString("latin1", 0, 16) === sqliteMagic;
+  return isHeader ? header.readInt32BE(userVersionOffset) : 0;
+}
+
+function readWalUserVersion(handle: number): number {
+  const header = readAt(handle, 0, walHeaderBytes);
+  if (header.length < walHeaderBytes) return 0;
+  const salt = header.subarray(16, 24);
+  let version = 0;
+  for (let offset = walHeaderBytes; ; offset += frameHeaderBytes + header.readUInt32BE(8)) {
+    const frame = readAt(handle, offset, frameHeaderBytes);
+    // Frames with another salt are left over from before the last checkpoint.
+    if (frame.length < frameHeaderBytes || !frame.subarray(8, 16).equals(salt)) return version;
+    if (frame.readUInt32BE(0) === 1) version = readUserVersion(handle, offset + frameHeaderBytes);
+  }
+}
+
+function withFile<T>(path: string, read: (handle: number) => T): T {
+  const handle = openSync(path, "r");
+  try {
+    return read(handle);
+  } finally {
+    closeSync(handle);
+  }
+}
+
+function readAt(handle: number, offset: number, length: number): Buffer {
+  const bytes = Buffer.alloc(length);
+  return bytes.subarray(0, readSync(handle, bytes, 0, length, offset));
+}

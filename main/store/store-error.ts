@@ -1,0 +1,38 @@
+import { sentence, type Fact, type Sentence } from "../../contract/sentence";
+
+export type StoreErrorKind =
+  | "unwritable"
+  | "in-use"
+  | "newer"
+  | "audit-damaged"
+  | "audit-unknown-record"
+  | "secrets-no-desktop"
+  | "secrets-unavailable"
+  | "secrets-plain-text"
+  | "secrets-foreign";
+
+/** One of Evenkeel's own files could not be read or written. The file is unchanged. */
+export class StoreError extends Error {
+  constructor(
+    readonly kind: StoreErrorKind,
+    readonly facts: Readonly<Record<string, Fact>>,
+  ) {
+    super(`${kind} ${JSON.stringify(facts)}`);
+    this.name = "StoreError";
+  }
+  get sentence(): Sentence {
+    return sentence(`store/${this.kind}`, this.facts);
+  }
+}
+
+/** A newer version of Evenkeel wrote the file. It must not be changed, moved or replaced by its backup. */
+export class NewerFormatError extends StoreError {
+  constructor(
+    readonly path: string,
+    format: number,
+    supported: number,
+  ) {
+    super("newer", { path, format: String(format), supported: String(supported) });
+    this.message = `${path} was written by a newer version of Evenkeel (format ${format})`;
+  }
+}
