@@ -43,7 +43,8 @@ const standardPartBytes = 2 ** 24;
  */
 export function openJournal(path: string, clock: Clock, partBytes = standardPartBytes): Journal {
   const before = recentBefore(path);
-  let { handle, length, head, runs: latest, stored } = opened(path, before.head);
+  const { stored, ...first } = opened(path, before.head);
+  let { handle, length, head, runs: latest } = first;
   /** Runs as they were found, so that a later line of the same run keeps the keys that this version does not know. */
   const found = { known: new Map([...before.runs, ...latest]), stored: new Map([...before.stored, ...stored]) };
   /** What stands in the file before this one. */

@@ -56,7 +56,7 @@ export function openFixture(format: number) {
     read,
     write,
     readJson: (name: string) => JSON.parse(read(name)),
-    editJson(name: string, edit: (value: any) => void) {
+    editJson(name: string, edit) {
       const value = JSON.parse(read(name));
       edit(value);
       write(name, JSON.stringify(value));
@@ -111,7 +111,7 @@ export function openFixture(format: number) {
       const ask = async (name, argument?) => {
         const reply = await core.handle(name, argument);
         if (!reply.ok) throw new Error(reply.sentence.code);
-        return reply.value as any;
+        return reply.value;
       };
       return { ask };
     },

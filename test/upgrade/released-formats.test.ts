@@ -10,12 +10,12 @@ import { currentFormat } from "../../main/files/format-version";
 import { openFixture, readReleased, readReleasedCodes, releasedFormats } from "./fixture";
 import { listKeys } from "./json-keys";
 
-function listMessages(value: any): any[] {
+function listMessages(value) {
   if (typeof value !== "object" || value === null) return [];
   return typeof value.code === "string" && "facts" in value ? [value] : Object.values(value).flatMap(listMessages);
 }
 
-function readRows(path: string): any[] {
+function readRows(path: string) {
   const database = new DatabaseSync(path);
   const tables = database.prepare("SELECT name FROM sqlite_master WHERE type = 'table'").all();
   const rows = tables.flatMap(({ name }) => database.prepare(`SELECT * FROM "${name}"`).all());
