@@ -38,7 +38,7 @@ export function openFixture(format: number) {
   for (const name of readdirSync(fixtureFile(format, "data")))
     writeFileSync(join(data, name.replace(/\.gz$/, "")), gunzipSync(readFileSync(fixtureFile(format, "data", name))));
   writeFileSync(sshConfigPath, "Host *\n  HostName 127.0.0.1\n  Port 9\n  IdentityAgent none\n", { mode: 0o600 });
-  const shiftMs = readReleased(format).recordedAt + 60_000 - Date.now();
+  const shiftMs = Number(readReleased(format).recordedAt) + 60_000 - Date.now();
   const realNow = Date.now;
   const clock = vi.spyOn(Date, "now").mockImplementation(() => realNow() + shiftMs);
   const cores: ReturnType<typeof createCore>[] = [];

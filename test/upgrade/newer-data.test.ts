@@ -120,7 +120,7 @@ describe("what this version writes", () => {
     await ask("history:read", { clusterId, series: ["none"], fromMs: 0 });
     await ask("past:read", { clusterId, fromMs: 0, untilMs: Date.now() });
     await ask("cluster:then", { clusterId, atMs: Date.parse("2000-01-01") });
-    await ask("fleet:then", { atMs: fixture.readJson("inventory.json")[0].addedAt + 5_000 });
+    await ask("fleet:then", { atMs: Number(fixture.readJson("inventory.json")[0].addedAt) + 5_000 });
     const formats = {
       directory: fixture.readJson("format.json").format,
       preferences: fixture.readJson("preferences.json").format,

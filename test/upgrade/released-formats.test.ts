@@ -195,7 +195,7 @@ describe("what only format 2 stored", () => {
     const past = await ask("past:read", { clusterId, fromMs: addedAt, untilMs: Date.now() });
     expect(past.problem).toBeNull();
     expect(past.episodes.map(({ told }) => told.finding?.code)).toContain("postgresql/NoPrimary");
-    const then = await ask("cluster:then", { clusterId, atMs: addedAt + 5_000 });
+    const then = await ask("cluster:then", { clusterId, atMs: Number(addedAt) + 5_000 });
     expect(then).toMatchObject({ problem: null, assessment: { name: "orders" } });
   });
 
