@@ -10,6 +10,8 @@ import type patroni from "../engine/patroni/messages.en.json";
 import type postgresql from "../engine/postgresql/messages.en.json";
 import type redisCluster from "../engine/redis-cluster/messages.en.json";
 import type redisSentinel from "../engine/redis-sentinel/messages.en.json";
+import type clientRouting from "../engine/shared/client-routing/messages.en.json";
+import type { RoutedEngine } from "../engine/shared/client-routing/routing";
 import type hadoop from "../engine/shared/hadoop/messages.en.json";
 import type { MemberEngine } from "../engine/shared/messages";
 import type shared from "../engine/shared/messages.en.json";
@@ -56,6 +58,7 @@ type OfEngines = typeof cassandra &
   typeof zookeeper &
   typeof kafka &
   Under<MemberEngine, typeof shared> &
+  Under<RoutedEngine, typeof clientRouting> &
   Under<"hdfs" | "yarn", typeof hadoop> &
   Under<"patroni" | "postgresql", typeof postgresqlServer> &
   Under<"redis-cluster" | "redis-sentinel", typeof redisServer>;

@@ -72,6 +72,8 @@ export interface RedisCall {
   readonly kind: "redis";
   readonly login: RedisLogin;
   readonly command: readonly [string, ...string[]];
+  /** Uses a connection of its own and closes it after the reply. */
+  readonly endsSession?: true;
 }
 
 export interface RedisLogin {

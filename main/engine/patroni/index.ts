@@ -5,6 +5,8 @@ import { patroniDiscovery } from "./discovery";
 import { patroniHealth } from "./health";
 import { patroniLogs } from "./logs";
 import { patroniMembers } from "./members";
+import { withClientRouting } from "../shared/client-routing/with-client-routing";
+import { patroniRouting } from "./client-routing";
 import { withSharedMessages } from "../shared/messages";
 import { postgresqlServerMessages } from "../shared/postgresql-server/messages";
 import en from "./messages.en.json";
@@ -26,7 +28,7 @@ import { patroniIfGone } from "./if-gone";
 import { patroniTolerance } from "./tolerance";
 
 /** PostgreSQL kept by Patroni, over its REST API; tried on 3.0. */
-export const patroni = defineEngine({
+export const patroni = defineEngine(withClientRouting(patroniRouting, {
   id: "patroni",
   settings: patroniSettings,
   messages: withSharedMessages("patroni", { en, "zh-CN": zhCN }, postgresqlServerMessages),
@@ -56,4 +58,4 @@ export const patroni = defineEngine({
     endSecondPrimary,
   ],
   judge: checkBy(patroniJudges),
-});
+}));

@@ -5,6 +5,8 @@ import { postgresqlDiscovery } from "./discovery";
 import { postgresqlHealth } from "./health";
 import { postgresqlLogs } from "./logs";
 import { postgresqlMembers } from "./members";
+import { withClientRouting } from "../shared/client-routing/with-client-routing";
+import { postgresqlRouting } from "./client-routing";
 import { withSharedMessages } from "../shared/messages";
 import { postgresqlServerMessages } from "../shared/postgresql-server/messages";
 import en from "./messages.en.json";
@@ -29,7 +31,7 @@ import { postgresqlIfGone } from "./if-gone";
 import { postgresqlTolerance } from "./tolerance";
 
 /** PostgreSQL with streaming replication. */
-export const postgresql = defineEngine({
+export const postgresql = defineEngine(withClientRouting(postgresqlRouting, {
   id: "postgresql",
   settings: postgresqlSettings,
   messages: withSharedMessages("postgresql", { en, "zh-CN": zhCN }, postgresqlServerMessages),
@@ -61,4 +63,4 @@ export const postgresql = defineEngine({
     rollBackPrepared,
   ].map(notUnderPatroni),
   judge: checkBy(postgresqlJudges),
-});
+}));

@@ -5,6 +5,8 @@ import { redisSentinelDiscovery } from "./discovery";
 import { redisSentinelHealth } from "./health";
 import { redisSentinelLogs } from "./logs";
 import { redisSentinelMembers } from "./members";
+import { withClientRouting } from "../shared/client-routing/with-client-routing";
+import { redisSentinelRouting } from "./client-routing";
 import { withSharedMessages } from "../shared/messages";
 import { redisServerMessages } from "../shared/redis-server/messages";
 import en from "./messages.en.json";
@@ -22,7 +24,7 @@ import { redisSentinelIfGone } from "./if-gone";
 import { redisSentinelTolerance } from "./tolerance";
 
 /** Redis replication watched by sentinels. */
-export const redisSentinel = defineEngine({
+export const redisSentinel = defineEngine(withClientRouting(redisSentinelRouting, {
   id: "redis-sentinel",
   settings: redisSentinelSettings,
   messages: withSharedMessages("redis-sentinel", { en, "zh-CN": zhCN }, redisServerMessages),
@@ -38,4 +40,4 @@ export const redisSentinel = defineEngine({
   logs: redisSentinelLogs,
   judge: checkBy(redisSentinelJudges),
   recoveries: [failover, failoverAfterLoss, forgetGhosts, repointReplica, startMember, restartMember, rollingRestart],
-});
+}));

@@ -55,10 +55,12 @@ export function createRedisWire(passwords: PasswordSource): RedisWire {
   }
 
   return {
-    call: async (access, { login, command }, deadlineMs, maxBytes, mayLeave) => {
+    call: async (access, { login, command, endsSession }, deadlineMs, maxBytes, mayLeave) => {
       const startedAt = performance.now();
       const about = aboutOf(access, login);
-      const session = await sessionOf(access, login, deadlineMs);
+      const session = await (endsSession === true
+        ? openSession(access, login, deadlineMs, passwords, () => undefined)
+        : sessionOf(access, login, deadlineMs));
       if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "it had just ended" });
       const leftMs = deadlineMs - (performance.now() - startedAt);
       mayLeave();
@@ -66,7 +68,7 @@ export function createRedisWire(passwords: PasswordSource): RedisWire {
       // Only a reply settles what was sent, and it settles it whatever it says; one that cannot be read is none.
       const reply = await sent.catch((error: unknown) => {
         throw error instanceof WireError ? new OutcomeUnknown(error) : error;
-      });
+      }).finally(() => endsSession && session.drop());
       return JSON.stringify(refusing(reply, about));
     },
     close: () => {

@@ -1,0 +1,14 @@
+import { createPostgresqlProbe, identifyPostgresql } from "../shared/client-routing/postgresql";
+import { clientDatabaseSettings, promotionCommandSettings } from "../shared/client-routing/settings";
+import type { RoutingAdapter } from "../shared/client-routing/with-client-routing";
+import type { PatroniProbes } from "./probes";
+import type { patroniSettings } from "./settings";
+
+export const patroniRouting: RoutingAdapter<typeof patroniSettings, PatroniProbes> = {
+  engine: "patroni",
+  settings: {...clientDatabaseSettings, ...promotionCommandSettings},
+  leaderChanges: { "patroni/switchover": "promotion", "patroni/failover": "promotion" },
+  locateServer: ({ settings }) => ({ host: settings.postgresHost, port: settings.postgresPort }),
+  identifyServer: ({ server }) => identifyPostgresql(server),
+  createProbe: createPostgresqlProbe,
+};

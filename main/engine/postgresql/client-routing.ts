@@ -1,0 +1,18 @@
+import { createPostgresqlProbe, identifyPostgresql } from "../shared/client-routing/postgresql";
+import { clientDatabaseSettings, promotionCommandSettings, fenceSettings } from "../shared/client-routing/settings";
+import type { RoutingAdapter } from "../shared/client-routing/with-client-routing";
+import type { PostgresqlProbes } from "./probes";
+import type { postgresqlSettings } from "./settings";
+
+export const postgresqlRouting: RoutingAdapter<typeof postgresqlSettings, PostgresqlProbes> = {
+  engine: "postgresql",
+  settings: {...clientDatabaseSettings, ...promotionCommandSettings, ...fenceSettings},
+  leaderChanges: {
+    "postgresql/switchover": "promotion",
+    "postgresql/failover": "promotion",
+    "postgresql/failover-on-attestation": "attested-promotion",
+  },
+  locateServer: ({ settings: { host, port } }) => ({ host, port }),
+  identifyServer: ({ state }) => identifyPostgresql(state),
+  createProbe: createPostgresqlProbe,
+};

@@ -1,0 +1,116 @@
+// Compares the server that answers at the client address with the leader.
+import type { EvidenceId } from "../../../../contract/figure";
+import { sentence, type Sentence } from "../../../../contract/sentence";
+import { isSilence } from "../../../probe/probe";
+import type { Detection, HealthRule } from "../../engine";
+import { isLoopback } from "../loopback";
+import { findLeader, qualify, type Routed, type RoutedEngine, type RoutedMember } from "./routing";
+
+type Outcome =
+  | { readonly kind: "leader" | "read-only" | "stranger" }
+  | { readonly kind: "replica"; readonly server: string }
+  /** `unchecked`: the attempt says nothing about the route, as when the login was refused. */
+  | { readonly kind: "unreachable" | "unchecked"; readonly reason: Sentence };
+
+/** One host's connection to the client address. */
+type Attempt = Outcome & { readonly address: string; readonly node: string; readonly evidence: EvidenceId };
+
+/** Failures that an application would meet as well. */
+const deadRouteCodes = ["ssh/dial-refused", "wire/connection-lost", "wire/garbled", "wire/shutting-down"];
+
+/** Empty without a sole leader: no route can be right then, and the engine's own findings say why. */
+function listAttempts(members: readonly RoutedMember[]): readonly Attempt[] {
+  const leader = findLeader(members);
+  if (leader === null) return [];
+  return members.flatMap(({ node, isReachable, clientAddress, hostAddresses }): readonly Attempt[] => {
+    if (clientAddress === null || !isReachable) return [];
+    const { text: address, answer } = clientAddress;
+    const attempt = { address, node, evidence: answer.evidence.id };
+    if (answer.kind !== "value") {
+      const { reason } = answer;
+      // A timeout accuses the route only if the host answered another probe of the same poll.
+      const isDead = deadRouteCodes.includes(reason.code) || (isSilence(reason) && hostAddresses?.kind === "value");
+      return [{ ...attempt, kind: isDead ? "unreachable" : "unchecked", reason }];
+    }
+    const { instanceId, acceptsWrites } = answer.value;
+    if (instanceId === leader.server?.instanceId) return [{ ...attempt, kind: acceptsWrites ? "leader" : "read-only" }];
+    const other = members.find(({ server }) => server?.instanceId === instanceId);
+    return [other === undefined ? { ...attempt, kind: "stranger" } : { ...attempt, kind: "replica", server: other.member }];
+  });
+}
+
+/** Returns at most one detection, because a finding about the whole cluster is identified by its code. */
+function detect(members: readonly RoutedMember[], kind: Outcome["kind"]): readonly Detection[] {
+  const attempts = listAttempts(members);
+  const matching = attempts.filter((attempt) => attempt.kind === kind);
+  if (matching.length === 0) return [];
+  const joinDistinct = (values: readonly string[]): string => [...new Set(values)].join(", ");
+  const isPartial = kind === "unreachable" && attempts.some((attempt) => attempt.kind === "leader");
+  const facts = {
+    address: joinDistinct(matching.map(({ address }) => address)),
+    nodes: joinDistinct(matching.map(({ node }) => node)),
+    leader: findLeader(members)?.member ?? "",
+    ...(kind === "replica" && { server: joinDistinct(matching.flatMap((one) => ("server" in one ? one.server : []))) }),
+  };
+  const evidence = matching.map((attempt) => attempt.evidence);
+  return [{ subject: { kind: "cluster" }, facts, evidence, ...(isPartial && { level: "degraded" as const }) }];
+}
+
+/** Returns why no host could check the client address, or null if one could or there is nothing to check. */
+export function findWhyUnchecked(members: readonly RoutedMember[]): Sentence | null {
+  const attempts = listAttempts(members);
+  const [first] = attempts;
+  return first?.kind === "unchecked" && attempts.every(({ kind }) => kind === "unchecked") ? first.reason : null;
+}
+
+function detectDuplicates(members: readonly RoutedMember[]): readonly Detection[] {
+  const addresses = new Set(members.map(({ settings }) => settings.clientHost).filter((host) => !isLoopback(host)));
+  const duplicates = [...addresses].flatMap((address): readonly Detection[] => {
+    const holders = members.filter(({ hostAddresses: held }) => held?.kind === "value" && held.value.includes(address));
+    const nodes = [...new Set(holders.map(({ node }) => node))];
+    if (nodes.length < 2) return [];
+    const evidence = holders.flatMap(({ hostAddresses }) => hostAddresses?.evidence.id ?? []);
+    return [{ subject: { kind: "cluster" }, facts: { address, nodes: nodes.join(", ") }, evidence }];
+  });
+  return duplicates.slice(0, 1);
+}
+
+const faults = [
+  ["ClientAddressOnReplica", (members) => detect(members, "replica")],
+  ["ClientAddressOnStranger", (members) => detect(members, "stranger")],
+  ["ClientAddressReadOnly", (members) => detect(members, "read-only")],
+  ["ClientAddressDuplicated", detectDuplicates],
+  ["ClientAddressUnreachable", (members) => detect(members, "unreachable")],
+] as const satisfies readonly (readonly [string, typeof detectDuplicates])[];
+
+export function createClientAddressRules<S>(engine: RoutedEngine): readonly HealthRule<Routed<S>>[] {
+  return [
+    ...faults.map(
+      ([name, find]): HealthRule<Routed<S>> => ({
+        code: qualify(engine, name),
+        level: "critical",
+        find: ({ clientRouting }) => find(clientRouting),
+      }),
+    ),
+    {
+      code: qualify(engine, "ClientAddressUnchecked"),
+      level: "unknown",
+      find: ({ clientRouting }) => {
+        const cannotTell = findWhyUnchecked(clientRouting);
+        return cannotTell === null ? [] : detect(clientRouting, "unchecked").map((seen) => ({ ...seen, cannotTell }));
+      },
+    },
+  ];
+}
+
+/** Returns null if clients reach a writable leader, otherwise what they reach instead. */
+export function checkClientsReachLeader(engine: RoutedEngine, members: readonly RoutedMember[]): Sentence | null {
+  // An operator who has removed the client address no longer asks for this check.
+  if (members.every(({ clientAddress }) => clientAddress === null)) return null;
+  for (const [name, find] of faults) {
+    const [seen] = find(members);
+    if (seen !== undefined && seen.level !== "degraded") return sentence(qualify(engine, name), seen.facts);
+  }
+  if (listAttempts(members).some(({ kind }) => kind === "leader")) return null;
+  return findWhyUnchecked(members) ?? sentence(qualify(engine, "client-address-not-checked"));
+}

@@ -1,0 +1,34 @@
+import { parseRows } from "../../../probe/parse/rows";
+import { ParseError, type Probe, type Reading } from "../../../probe/probe";
+import type { RoutedMember, ServerIdentity } from "./routing";
+import type { RoutingSettings } from "./settings";
+
+/** Any role may run this. A physical replica has its primary's system identifier, so the start time tells the servers apart. */
+const identityStatement = `SELECT round(extract(epoch FROM pg_postmaster_start_time()) * 1000) AS started_at,
+ current_setting('transaction_read_only') = 'off' AS accepts_writes`;
+
+function parseIdentity(text: string): ServerIdentity {
+  const [row] = parseRows("the server at the client address", text);
+  if (row === undefined) throw new ParseError("the server at the client address returned no row", text);
+  return { instanceId: String(row.number("started_at")), acceptsWrites: row.flag("accepts_writes") };
+}
+
+export function createPostgresqlProbe(
+  settings: RoutingSettings & { readonly user: string; readonly database: string },
+  target: { readonly host: string; readonly port: number },
+): Probe<ServerIdentity> {
+  const login = {
+    target: { kind: "tcp", ...target },
+    user: settings.clientUser || settings.user,
+    database: settings.clientDatabase || settings.database,
+    ...(settings.clientTls && { tls: { serverName: "", caFile: "", certFile: "", keyFile: "" } }),
+  } as const;
+  return { ask: { kind: "postgres", login, statement: identityStatement, endsSession: true }, parse: parseIdentity };
+}
+
+export function identifyPostgresql(
+  state: Reading<{ readonly startedAt: number; readonly isInRecovery: boolean }>,
+): RoutedMember["server"] {
+  if (state.kind !== "value") return null;
+  return { instanceId: String(state.value.startedAt), isLeader: !state.value.isInRecovery };
+}

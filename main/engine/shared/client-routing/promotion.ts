@@ -1,0 +1,123 @@
+// Adds the operator's commands, the client address goal and the related warnings to a plan that changes the leader.
+import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { Condition, PlannedSteps, Step } from "../../engine";
+import { findWhyUnchecked } from "./client-address";
+import { findLeader, qualify, type RoutedEngine, type RoutedMember } from "./routing";
+
+/**
+ * `promotion`: the target becomes the leader. `attested-promotion`: the same, while hosts that may still run a leader are unreachable.
+ * `election`: the engine chooses the leader and announces it to its clients.
+ */
+export type LeaderChange = "promotion" | "attested-promotion" | "election";
+
+const commandDeadlineMs = 120_000;
+
+export function addClientRouting(
+  engine: RoutedEngine,
+  members: readonly RoutedMember[],
+  change: { readonly kind: LeaderChange; readonly target: string },
+  plan: PlannedSteps,
+): PlannedSteps {
+  const [first] = plan.steps;
+  if (first === undefined) return plan;
+  const candidate = change.kind === "election" ? undefined : members.find(({ member }) => member === change.target);
+  const commands = candidate === undefined ? null : planCommands(engine, members, candidate, change.kind, first);
+  const address = members.find(({ clientAddress }) => clientAddress !== null)?.clientAddress?.text;
+  const movesClients = commands !== null && commands.after.length > 0;
+  // While a leader is known the check can be tried beforehand; a plan whose goal cannot be checked would end in doubt.
+  const unchecked = findWhyUnchecked(members);
+  return {
+    ...plan,
+    steps: [...(commands?.before ?? []), ...plan.steps, ...(commands?.after ?? [])],
+    goal: [...plan.goal, ...(address === undefined ? [] : [sentence(qualify(engine, "holds.clients-reach-leader"))])],
+    warnings: [
+      ...plan.warnings,
+      ...(commands?.warnings ?? []),
+      ...(movesClients ? [] : warnClientsNotMoved(engine, members, change.kind, address)),
+    ],
+    ...(unchecked !== null && {
+      objections: [...(plan.objections ?? []), sentence(qualify(engine, "client-address-blocks")), unchecked],
+    }),
+  };
+}
+
+function warnClientsNotMoved(
+  engine: RoutedEngine,
+  members: readonly RoutedMember[],
+  kind: LeaderChange,
+  address: string | undefined,
+): readonly Sentence[] {
+  const seen = members.flatMap(({ node, routers }) =>
+    routers.kind === "value" ? routers.value.map((name) => `${name} (${node})`) : [],
+  );
+  const routers = [...new Set(seen)].join(", ");
+  const named = routers === "" ? [] : [sentence(qualify(engine, "warning.routers-seen"), { routers })];
+  if (address !== undefined) return [sentence(qualify(engine, "warning.address-not-moved"), { address }), ...named];
+  return kind === "election" ? named : [sentence(qualify(engine, "warning.clients-not-moved")), ...named];
+}
+
+interface Commands {
+  readonly before: readonly Step[];
+  readonly after: readonly Step[];
+  readonly warnings: readonly Sentence[];
+}
+
+function planCommands(
+  engine: RoutedEngine,
+  members: readonly RoutedMember[],
+  candidate: RoutedMember,
+  kind: LeaderChange,
+  first: Step,
+): Commands {
+  const makeStep = (
+    title: Sentence,
+    on: RoutedMember,
+    script: string | undefined,
+    preconditions: readonly Condition[],
+  ): readonly Step[] => {
+    if (script === undefined || script === "") return [];
+    const variables = [
+      `EVENKEEL_ROLE=${on === candidate ? "leader" : "replica"}`,
+      `EVENKEEL_NEW_LEADER=${candidate.member}`,
+      `EVENKEEL_NEW_LEADER_HOST=${candidate.serverHost}`,
+    ];
+    const step: Step = {
+      title,
+      node: on.node,
+      effect: { kind: "run", command: { argv: ["env", ...variables, "/bin/sh", "-ec", script], runAs: "root" } },
+      // No reading shows what the command does, so its exit code decides.
+      changes: false,
+      deadlineMs: commandDeadlineMs,
+      preconditions,
+      postconditions: [],
+      undo: { kind: "needless", reason: sentence(qualify(engine, "promotion-command-stays")) },
+    };
+    return [step];
+  };
+  // The candidate comes last, so that the other hosts release a virtual IP before the candidate takes it.
+  const reachable = [...members.filter((one) => one.isReachable && one !== candidate), candidate];
+  const unreachable = members.filter(({ isReachable }) => !isReachable);
+  const fences = (kind === "attested-promotion" ? unreachable : []).flatMap(({ node, settings }) =>
+    makeStep(sentence(qualify(engine, "step.fence-host"), { node }), candidate, settings.fenceCommand, first.preconditions),
+  );
+  const before = reachable.flatMap((one) => {
+    const title = sentence(qualify(engine, "step.before-promotion"), { node: one.node });
+    return makeStep(title, one, one.settings.beforePromotionCommand, first.preconditions);
+  });
+  const leads = sentence(qualify(engine, "holds.leads-alone"), { member: candidate.member });
+  const after = reachable.flatMap((one) => {
+    const title = sentence(qualify(engine, "step.after-promotion"), { node: one.node });
+    return makeStep(title, one, one.settings.afterPromotionCommand, [leads]);
+  });
+  const skipped = unreachable
+    .filter(({ settings }) => Boolean(settings.beforePromotionCommand) || Boolean(settings.afterPromotionCommand))
+    .map(({ node }) => sentence(qualify(engine, "warning.commands-skipped"), { node }));
+  return { before: [...fences, ...before], after, warnings: skipped };
+}
+
+/** Returns null if the member is the only leader. */
+export function checkLeadsAlone(engine: RoutedEngine, members: readonly RoutedMember[], member: string): Sentence | null {
+  const own = members.find((one) => one.member === member)?.server?.instanceId;
+  const isLeader = own !== undefined && own === findLeader(members)?.server?.instanceId;
+  return isLeader ? null : sentence(qualify(engine, "does-not-lead-alone"), { member });
+}

@@ -1,0 +1,28 @@
+import { fieldsOf, type RedisInfo } from "../../../probe/parse/redis-info";
+import { wordsOf } from "../../../probe/parse/redis-reply";
+import type { Probe, Reading } from "../../../probe/probe";
+import { tlsOf, type TlsSettings } from "../tls";
+import type { RoutedMember, ServerIdentity } from "./routing";
+import type { RoutingSettings } from "./settings";
+
+function parseIdentity(text: string): ServerIdentity {
+  const fields = fieldsOf(wordsOf("the server at the client address", text));
+  return { instanceId: fields.text("run_id"), acceptsWrites: fields.text("role") === "master" };
+}
+
+export function createRedisProbe(
+  settings: RoutingSettings & TlsSettings & { readonly user: string },
+  target: { readonly host: string; readonly port: number },
+): Probe<ServerIdentity> {
+  const login = {
+    target: { kind: "tcp", ...target },
+    user: settings.clientUser || settings.user,
+    tls: tlsOf({ ...settings, tls: settings.clientTls, serverName: "" }),
+  } as const;
+  return { ask: { kind: "redis", login, command: ["INFO"], endsSession: true }, parse: parseIdentity };
+}
+
+export function identifyRedis(info: Reading<RedisInfo>): RoutedMember["server"] {
+  if (info.kind !== "value") return null;
+  return { instanceId: info.value.runId, isLeader: info.value.replication?.role === "master" };
+}

@@ -1,0 +1,142 @@
+import { sentence, type Catalogue, type Language } from "../../../../contract/sentence";
+import { NotThere, ParseError, type Probe, type Probes, type Readings } from "../../../probe/probe";
+import type { Engine, MemberReadings, RecoveryAction, SettingFields, Site } from "../../engine";
+import { addressesScript, parseAddresses } from "../host-addresses";
+import { checkClientsReachLeader, createClientAddressRules } from "./client-address";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
+import { addClientRouting, checkLeadsAlone, type LeaderChange } from "./promotion";
+import { qualify, type Routed, type RoutedEngine, type RoutedMember, type ServerIdentity } from "./routing";
+import { clientAddressSettings, type RoutingSettings } from "./settings";
+
+/** What client routing needs to know about an engine. */
+export interface RoutingAdapter<F extends SettingFields, P extends Probes> {
+  readonly engine: RoutedEngine;
+  /** The settings that the engine offers in addition to the client address. */
+  readonly settings: SettingFields;
+  /** The recoveries that change the leader, by action. */
+  readonly leaderChanges: Readonly<Record<string, LeaderChange>>;
+  /** Returns the address of the member's data server, or null if the member has none. */
+  locateServer(site: Site<F>): { readonly host: string; readonly port: number } | null;
+  identifyServer(readings: Readings<P>): RoutedMember["server"];
+  /** Must open a new connection each time: an open one stays with the old server after the address has moved. */
+  createProbe(settings: Site<F>["settings"] & RoutingSettings, target: { readonly host: string; readonly port: number }): Probe<ServerIdentity>;
+}
+
+/** A recovery polls between its steps, and a dead address delays each of these polls by this long. */
+const connectDeadlineMs = 3_000;
+
+const routersScript = `for p in /proc/[0-9]*; do name=; read -r name <"$p/comm"
+ case $name in keepalived|haproxy|pgbouncer|pgcat|odyssey|vip-manager|ucarp) echo "router $name" ;; esac
+done 2>/dev/null
+[ -r /proc/1/comm ] && echo seen || echo hidden`;
+
+function parseRouters(text: string): readonly string[] {
+  const names = [...new Set([...text.matchAll(/^router (\S+)$/gm)].flatMap(([, name]) => name ?? []))];
+  const last = text.trim().split("\n").at(-1);
+  if (last !== "seen" && last !== "hidden") throw new ParseError("the programs that route clients", text);
+  if (last === "hidden" && names.length === 0) throw new NotThere(sentence("probe/processes-hidden"));
+  return names;
+}
+
+interface RoutingProbes {
+  readonly routers: Probe<readonly string[]>;
+  readonly clientAddress?: Probe<ServerIdentity>;
+  readonly clientAddressHolder?: Probe<readonly string[]>;
+}
+
+/** Returns the engine with a check of its client address in every poll, and with the operator's commands in its promotions. */
+export function withClientRouting<F extends SettingFields, P extends Probes, S extends object>(
+  adapter: RoutingAdapter<F, P>,
+  engine: Engine<F, P, S>,
+): Engine<F, P, Routed<S>> {
+  const id = adapter.engine;
+  const qualifyAll = (language: Language, shared: Catalogue): Catalogue => ({
+    ...Object.fromEntries(Object.entries(shared).map(([name, text]) => [`${id}/${name}`, text])),
+    ...engine.messages[language],
+  });
+  const extend = (recovery: RecoveryAction<S>): RecoveryAction<Routed<S>> => {
+    const kind = adapter.leaderChanges[recovery.action];
+    if (kind === undefined) return recovery;
+    return {
+      ...recovery,
+      plan: (snapshot, target) =>
+        addClientRouting(id, snapshot.clientRouting, { kind, target }, recovery.plan(snapshot, target)),
+    };
+  };
+  return {
+    ...engine,
+    settings: { ...engine.settings, ...clientAddressSettings, ...adapter.settings },
+    messages: { en: qualifyAll("en", en), "zh-CN": qualifyAll("zh-CN", zhCN) },
+    probes: (site) => ({ ...engine.probes(site), ...createProbes(adapter, site) }),
+    snapshot: (members) => ({
+      ...engine.snapshot(members),
+      clientRouting: members.flatMap((member) => describeMember(adapter, member) ?? []),
+    }),
+    health: [...engine.health, ...createClientAddressRules<S>(id)],
+    recoveries: engine.recoveries.map(extend),
+    judge: (snapshot, condition) => {
+      if (condition.code === qualify(id, "holds.clients-reach-leader"))
+        return checkClientsReachLeader(id, snapshot.clientRouting);
+      if (condition.code === qualify(id, "holds.leads-alone"))
+        return checkLeadsAlone(id, snapshot.clientRouting, String(condition.facts["member"]));
+      return engine.judge(snapshot, condition);
+    },
+  };
+}
+
+/** `withClientRouting` adds these fields to the engine's own, so every site has them. */
+function readSettings<F extends SettingFields>(site: Site<F>): Site<F>["settings"] & RoutingSettings {
+  return site.settings as Site<F>["settings"] & RoutingSettings;
+}
+
+function findTarget<F extends SettingFields, P extends Probes>(
+  adapter: RoutingAdapter<F, P>,
+  site: Site<F>,
+): { readonly host: string; readonly port: number } | null {
+  const { clientHost, clientPort } = readSettings(site);
+  const server = adapter.locateServer(site);
+  if (server === null || clientHost === "") return null;
+  return { host: clientHost, port: clientPort === 0 ? server.port : clientPort };
+}
+
+function createProbes<F extends SettingFields, P extends Probes>(
+  adapter: RoutingAdapter<F, P>,
+  site: Site<F>,
+): Partial<RoutingProbes> {
+  if (adapter.locateServer(site) === null) return {};
+  const target = findTarget(adapter, site);
+  return {
+    routers: { ask: { kind: "read", script: routersScript }, parse: parseRouters, asked: "for-recoveries" },
+    ...(target !== null && {
+      clientAddress: { ...adapter.createProbe(readSettings(site), target), deadlineMs: connectDeadlineMs },
+      clientAddressHolder: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses },
+    }),
+  };
+}
+
+function describeMember<F extends SettingFields, P extends Probes>(
+  adapter: RoutingAdapter<F, P>,
+  { site, reachability, readings }: MemberReadings<F, P>,
+): RoutedMember | null {
+  const server = adapter.locateServer(site);
+  if (server === null) return null;
+  const target = findTarget(adapter, site);
+  // `createProbes` added these probes to the engine's own.
+  const own = readings as unknown as Readings<Required<RoutingProbes>>;
+  return {
+    member: site.member,
+    node: site.node,
+    isReachable: reachability.state === "reachable",
+    settings: readSettings(site),
+    serverHost: server.host,
+    server: adapter.identifyServer(readings),
+    clientAddress: target === null ? null : { text: formatAddress(target), answer: own.clientAddress },
+    hostAddresses: target === null ? null : own.clientAddressHolder,
+    routers: own.routers,
+  };
+}
+
+function formatAddress({ host, port }: { readonly host: string; readonly port: number }): string {
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
