@@ -11,6 +11,8 @@ type Trouble = "critical" | "feared";
 export interface Alarm {
   readonly kind: Trouble | `${Trouble}-over`;
   readonly assessment: Assessment;
+  /** The critical findings that no earlier notification of this incident named. */
+  readonly newCodes: readonly string[];
 }
 
 /** So many readings in a row must show that it is over: a cluster that is half back goes to and fro. */
@@ -25,6 +27,8 @@ interface Given {
   /** The findings that showed it last, and how many hosts answered then. */
   readonly codes: readonly string[];
   readonly reached: number;
+  /** Every critical finding that this incident has already raised a notification for. */
+  readonly notifiedCodes: readonly string[];
   /** The first reading without a sign of it; null while there is one. */
   readonly goneAt: number | null;
   readonly betterLooks: number;
@@ -47,10 +51,10 @@ export function createAlarms(
       given.delete(clusterId);
       return null;
     }
-    const { next, kind } = after(given.get(clusterId) ?? null, assessment);
+    const { next, kind, newCodes = [] } = after(given.get(clusterId) ?? null, assessment);
     const isHeld = kind !== null && isQuiet();
     if (!isHeld || next === null) given.set(clusterId, next);
-    return kind === null || isHeld ? null : { kind, assessment };
+    return kind === null || isHeld ? null : { kind, assessment, newCodes };
   };
 }
 
@@ -58,7 +62,7 @@ export function createAlarms(
 function after(
   last: Given | null,
   assessment: Assessment,
-): { readonly next: Given | null; readonly kind: Alarm["kind"] | null } {
+): { readonly next: Given | null; readonly kind: Alarm["kind"] | null; readonly newCodes?: readonly string[] } {
   const { level, findings, nodes, takenAt } = assessment;
   const reached = nodes.filter(({ reachability }) => reachability.state === "reachable").length;
   const feared = fearedAmong(findings);
@@ -66,8 +70,13 @@ function after(
   const seen = { codes, reached, goneAt: null, betterLooks: 0 };
   const trouble = troubleOf(assessment);
   const isNew = last === null || takenAt - (last.goneAt ?? takenAt) > newAfterMs;
-  if (trouble !== null && (isNew || (trouble === "critical" && last.trouble === "feared")))
-    return { next: { trouble, ...seen }, kind: trouble };
+  const earlierCodes = isNew ? [] : last.notifiedCodes;
+  // A second fault, such as two primaries after a failover, must not hide behind the notification for the first.
+  const newCodes = findings
+    .filter((one) => one.level === "critical" && one.explainedBy === null && !earlierCodes.includes(one.code))
+    .map(({ code }) => code);
+  if (trouble !== null && (isNew || (trouble === "critical" && (last.trouble === "feared" || newCodes.length > 0))))
+    return { next: { trouble, ...seen, notifiedCodes: [...earlierCodes, ...newCodes] }, kind: trouble, newCodes };
   if (last === null) return { next: null, kind: null };
   if (trouble !== null) return { next: { ...last, ...seen }, kind: null };
   const isDoubted = findings.some((one) => one === feared || (one.mayBeCritical && last.codes.includes(one.code)));
@@ -97,12 +106,13 @@ export function isQuietNow({ notifies, quietHours }: Preferences, minuteOfDay: n
 
 /** Pure. */
 export function alarmWords(
-  { kind, assessment }: Alarm,
+  { kind, assessment, newCodes }: Alarm,
   catalogue: Catalogue,
   language: Preferences["language"],
 ): EventPayload<"alarm:raised"> {
   const { clusterId, name, findings } = assessment;
-  const [worst] = worstFirst(findings);
+  const ranked = worstFirst(findings);
+  const worst = ranked.find(({ code }) => newCodes.includes(code)) ?? ranked[0];
   const has = (code: string): boolean => wordsOf(catalogue, code) !== undefined;
   const title = sentence(`request/alarm-${kind}`, { name });
   return {

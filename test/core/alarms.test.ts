@@ -42,6 +42,15 @@ it("does not call for one look alone, nor on what was read before the desktop sl
   expect(alarms(seen)?.kind).toBe("critical");
 });
 
+it("notifies of each new kind of critical finding once, however soon after the last notification", () => {
+  const alarms = createAlarms(never, never);
+  const bodies = ["primary-killed", "two-primaries", "primary-killed", "two-primaries"].flatMap((name, at) => {
+    const alarm = alarms({ ...assessmentOfCase(`postgresql/${name}`, 0), clusterId: "one", takenAt: at * 5_000 });
+    return alarm === null ? [] : [alarm.newCodes];
+  });
+  expect(bodies).toEqual([["postgresql/NoPrimary"], ["postgresql/TwoPrimaries"]]);
+});
+
 /** What a person is told while recorded cases follow one another, each for a minute. */
 function callsOver(...cases: readonly string[]): readonly string[] {
   const alarms = createAlarms(never, never);
