@@ -1,6 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { sentence } from "../../contract/sentence";
-import { checkClientsReachLeader, createClientAddressRules } from "../../main/engine/shared/client-routing/client-address";
+import {
+  checkClientsReachLeader,
+  createClientAddressRules,
+} from "../../main/engine/shared/client-routing/client-address";
 import { addClientRouting } from "../../main/engine/shared/client-routing/promotion";
 
 const evidence = { id: "e" };
@@ -40,7 +43,12 @@ describe("the client address", () => {
     ["gives read-only sessions", cluster([reaches("a", false)]), ["critical ReadOnly"], false],
     ["refuses connections", cluster([failure("ssh/dial-refused")]), ["critical Unreachable"], false],
     ["times out from one host", cluster([reaches("a"), failure("ssh/deadline")]), ["degraded Unreachable"], true],
-    ["times out where the host does too", cluster([reaches("a"), failure("ssh/deadline")], { b: hostSilent }), [], true],
+    [
+      "times out where the host does too",
+      cluster([reaches("a"), failure("ssh/deadline")], { b: hostSilent }),
+      [],
+      true,
+    ],
     ["refuses the login", cluster([failure("wire/login-refused")]), ["unknown Unchecked"], false],
     ["is held twice", cluster([reaches("a")], { a: holdsAddress, c: holdsAddress }), ["critical Duplicated"], false],
     ["has no leader to lead to", cluster([reaches("b")], { a: { server: null } }), [], false],
@@ -56,7 +64,11 @@ describe("a promotion", () => {
     addClientRouting("postgresql", members, { kind, target: "b" }, { steps: [promote], warnings: [], goal: [] });
   const listSteps = ({ steps }) => steps.map(({ title, node }) => `${title.code.split(".").at(-1)} ${node}`);
   const settings = { beforePromotionCommand: "x", afterPromotionCommand: "y", fenceCommand: "z" };
-  const lostLeader = cluster(null, { a: { settings, isReachable: false, server: null }, b: { settings }, c: { settings } });
+  const lostLeader = cluster(null, {
+    a: { settings, isReachable: false, server: null },
+    b: { settings },
+    c: { settings },
+  });
 
   it("fences the unreachable host first, and runs the candidate's commands last", () => {
     const planned = plan(lostLeader, "attested-promotion");

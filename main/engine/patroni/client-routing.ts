@@ -6,7 +6,7 @@ import type { patroniSettings } from "./settings";
 
 export const patroniRouting: RoutingAdapter<typeof patroniSettings, PatroniProbes> = {
   engine: "patroni",
-  settings: {...clientDatabaseSettings, ...promotionCommandSettings},
+  settings: { ...clientDatabaseSettings, ...promotionCommandSettings },
   leaderChanges: { "patroni/switchover": "promotion", "patroni/failover": "promotion" },
   locateServer: ({ settings }) => ({ host: settings.postgresHost, port: settings.postgresPort }),
   identifyServer: ({ server }) => identifyPostgresql(server),

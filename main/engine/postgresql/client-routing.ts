@@ -6,7 +6,7 @@ import type { postgresqlSettings } from "./settings";
 
 export const postgresqlRouting: RoutingAdapter<typeof postgresqlSettings, PostgresqlProbes> = {
   engine: "postgresql",
-  settings: {...clientDatabaseSettings, ...promotionCommandSettings, ...fenceSettings},
+  settings: { ...clientDatabaseSettings, ...promotionCommandSettings, ...fenceSettings },
   leaderChanges: {
     "postgresql/switchover": "promotion",
     "postgresql/failover": "promotion",

@@ -24,20 +24,22 @@ import { redisSentinelIfGone } from "./if-gone";
 import { redisSentinelTolerance } from "./tolerance";
 
 /** Redis replication watched by sentinels. */
-export const redisSentinel = defineEngine(withClientRouting(redisSentinelRouting, {
-  id: "redis-sentinel",
-  settings: redisSentinelSettings,
-  messages: withSharedMessages("redis-sentinel", { en, "zh-CN": zhCN }, redisServerMessages),
-  discovery: redisSentinelDiscovery,
-  probes: redisSentinelProbes,
-  snapshot: snapshotSentinels,
-  members: redisSentinelMembers,
-  health: redisSentinelHealth,
-  balance: redisSentinelBalance,
-  consistency: redisSentinelConsistency,
-  tolerance: redisSentinelTolerance,
-  ifGone: redisSentinelIfGone,
-  logs: redisSentinelLogs,
-  judge: checkBy(redisSentinelJudges),
-  recoveries: [failover, failoverAfterLoss, forgetGhosts, repointReplica, startMember, restartMember, rollingRestart],
-}));
+export const redisSentinel = defineEngine(
+  withClientRouting(redisSentinelRouting, {
+    id: "redis-sentinel",
+    settings: redisSentinelSettings,
+    messages: withSharedMessages("redis-sentinel", { en, "zh-CN": zhCN }, redisServerMessages),
+    discovery: redisSentinelDiscovery,
+    probes: redisSentinelProbes,
+    snapshot: snapshotSentinels,
+    members: redisSentinelMembers,
+    health: redisSentinelHealth,
+    balance: redisSentinelBalance,
+    consistency: redisSentinelConsistency,
+    tolerance: redisSentinelTolerance,
+    ifGone: redisSentinelIfGone,
+    logs: redisSentinelLogs,
+    judge: checkBy(redisSentinelJudges),
+    recoveries: [failover, failoverAfterLoss, forgetGhosts, repointReplica, startMember, restartMember, rollingRestart],
+  }),
+);

@@ -66,9 +66,11 @@ export function createRedisWire(passwords: PasswordSource): RedisWire {
       mayLeave();
       const sent = withDeadline(session.send(command, maxBytes), leftMs, about, session.silence);
       // Only a reply settles what was sent, and it settles it whatever it says; one that cannot be read is none.
-      const reply = await sent.catch((error: unknown) => {
-        throw error instanceof WireError ? new OutcomeUnknown(error) : error;
-      }).finally(() => endsSession && session.drop());
+      const reply = await sent
+        .catch((error: unknown) => {
+          throw error instanceof WireError ? new OutcomeUnknown(error) : error;
+        })
+        .finally(() => endsSession && session.drop());
       return JSON.stringify(refusing(reply, about));
     },
     close: () => {

@@ -110,7 +110,9 @@ describe.skipIf(whyNoSite !== null)(`the client address ${whyNoSite ?? ""}`, () 
     // The lab has no power controller, so this command stands in for one and fails until the test lets it work.
     const fenceCommand = "test -e /tmp/controller-is-up; touch /tmp/fenced";
     await changeSettings(console, clusterId, { fenceCommand }, [first.name]);
-    await site.runOnAll(`${asPostgres} psql -c "alter system set wal_receiver_timeout = '5s'" -c 'select pg_reload_conf()'`);
+    await site.runOnAll(
+      `${asPostgres} psql -c "alter system set wal_receiver_timeout = '5s'" -c 'select pg_reload_conf()'`,
+    );
     await console.until((now) => now.level === "ok");
 
     await site.lab.faults.switchOff(first.name);
@@ -140,7 +142,8 @@ systemctl start redis-sentinel`);
     const console = site.openConsole();
     const { clusterId } = await console.findAndKeep(first.name, "redis-sentinel");
     await changeSettings(console, clusterId, { clientHost: "cache.test" });
-    const listOwn = (codes: readonly string[]): readonly string[] => codes.filter((code) => code.includes("ClientAddress"));
+    const listOwn = (codes: readonly string[]): readonly string[] =>
+      codes.filter((code) => code.includes("ClientAddress"));
     const healthy = await console.until((now) => now.level === "ok" || now.level === "watch");
     expect(listOwn(verdict(healthy))).toEqual([]);
 

@@ -35,7 +35,9 @@ function listAttempts(members: readonly RoutedMember[]): readonly Attempt[] {
     const { instanceId, acceptsWrites } = answer.value;
     if (instanceId === leader.server?.instanceId) return [{ ...attempt, kind: acceptsWrites ? "leader" : "read-only" }];
     const other = members.find(({ server }) => server?.instanceId === instanceId);
-    return [other === undefined ? { ...attempt, kind: "stranger" } : { ...attempt, kind: "replica", server: other.member }];
+    return [
+      other === undefined ? { ...attempt, kind: "stranger" } : { ...attempt, kind: "replica", server: other.member },
+    ];
   });
 }
 
@@ -85,13 +87,11 @@ const faults = [
 
 export function createClientAddressRules<S>(engine: RoutedEngine): readonly HealthRule<Routed<S>>[] {
   return [
-    ...faults.map(
-      ([name, find]): HealthRule<Routed<S>> => ({
-        code: qualify(engine, name),
-        level: "critical",
-        find: ({ clientRouting }) => find(clientRouting),
-      }),
-    ),
+    ...faults.map(([name, find]): HealthRule<Routed<S>> => ({
+      code: qualify(engine, name),
+      level: "critical",
+      find: ({ clientRouting }) => find(clientRouting),
+    })),
     {
       code: qualify(engine, "ClientAddressUnchecked"),
       level: "unknown",

@@ -98,7 +98,12 @@ function planCommands(
   const reachable = [...members.filter((one) => one.isReachable && one !== candidate), candidate];
   const unreachable = members.filter(({ isReachable }) => !isReachable);
   const fences = (kind === "attested-promotion" ? unreachable : []).flatMap(({ node, settings }) =>
-    makeStep(sentence(qualify(engine, "step.fence-host"), { node }), candidate, settings.fenceCommand, first.preconditions),
+    makeStep(
+      sentence(qualify(engine, "step.fence-host"), { node }),
+      candidate,
+      settings.fenceCommand,
+      first.preconditions,
+    ),
   );
   const before = reachable.flatMap((one) => {
     const title = sentence(qualify(engine, "step.before-promotion"), { node: one.node });
@@ -116,7 +121,11 @@ function planCommands(
 }
 
 /** Returns null if the member is the only leader. */
-export function checkLeadsAlone(engine: RoutedEngine, members: readonly RoutedMember[], member: string): Sentence | null {
+export function checkLeadsAlone(
+  engine: RoutedEngine,
+  members: readonly RoutedMember[],
+  member: string,
+): Sentence | null {
   const own = members.find((one) => one.member === member)?.server?.instanceId;
   const isLeader = own !== undefined && own === findLeader(members)?.server?.instanceId;
   return isLeader ? null : sentence(qualify(engine, "does-not-lead-alone"), { member });

@@ -20,7 +20,10 @@ export interface RoutingAdapter<F extends SettingFields, P extends Probes> {
   locateServer(site: Site<F>): { readonly host: string; readonly port: number } | null;
   identifyServer(readings: Readings<P>): RoutedMember["server"];
   /** Must open a new connection each time: an open one stays with the old server after the address has moved. */
-  createProbe(settings: Site<F>["settings"] & RoutingSettings, target: { readonly host: string; readonly port: number }): Probe<ServerIdentity>;
+  createProbe(
+    settings: Site<F>["settings"] & RoutingSettings,
+    target: { readonly host: string; readonly port: number },
+  ): Probe<ServerIdentity>;
 }
 
 /** A recovery polls between its steps, and a dead address delays each of these polls by this long. */
