@@ -1,60 +1,82 @@
 import { defineConfig } from "vitest/config";
 import { ClosingLineReporter } from "./test/setup/closing-line-reporter";
 import { DepthReporter } from "./test/setup/depth/depth-reporter";
+import { isolatedPool } from "./test/setup/isolation/isolated-pool";
 import { LabOrder } from "./test/setup/lab-order";
+import { findLabFiles, findMockingFiles } from "./test/setup/test-files";
 
-/** Scenarios on the lab: hosts of their own in a network of their own, which wait for clusters more than they compute. */
-const onTheLab = "test/live/**/*.test.ts";
+const labFiles = [...findLabFiles()];
+/** The engine generator's test is here because it runs the compiler and the linter, which takes as long as a third of the unit tests. */
+const serverFiles = ["ssh", "core", "lab", "probe", "app", "import", "setup/new-engine"].map((part) => `test/${part}/**/*.test.ts`);
+const notUnitFiles = [...serverFiles, "test/live/**"];
+const mockingFiles = [...findMockingFiles()];
 
-/** Suites that start real servers; one file at a time, because they share the machine's processors and its patience. */
-const onRealServers = ["ssh", "core", "lab", "probe", "app", "import"].map((part) => `test/${part}/**/*.test.ts`);
+/** Set while the test runner lists the scenarios. Nothing runs then, so nothing needs to be built or isolated. */
+const isListing = process.env.EVENKEEL_LIST_ONLY === "true";
 
 export default defineConfig({
   test: {
-    // Real deadlines pass in these tests; a limit is only there so that a hang ends.
+    // Tests wait for real deadlines. These limits only end a hang.
     testTimeout: 120_000,
     hookTimeout: 300_000,
-    // The closing lines quote what a test said, and "{ state: 'refused', …(2) }" tells nobody why.
+    // The summary quotes each failure, and "{ state: 'refused', …(2) }" does not explain one.
     chaiConfig: { truncateThreshold: 2_000 },
     reporters: ["default", new DepthReporter(), new ClosingLineReporter()],
     sequence: { sequencer: LabOrder },
+    setupFiles: ["test/setup/property-runs.ts"],
+    tags: [{ name: "core", description: "A lab scenario that CI runs on every commit." }],
     projects: [
       {
         extends: true,
         test: {
           name: "pure",
           include: ["test/**/*.test.ts", "test/**/*.test.tsx"],
-          exclude: [...onRealServers, onTheLab, "node_modules/**"],
+          exclude: [...notUnitFiles, ...mockingFiles],
           maxWorkers: 2,
           // Most files import every engine. Sharing the modules loads them once per worker instead of once per file.
           isolate: false,
-          setupFiles: ["test/setup/property-runs.ts"],
           sequence: { groupOrder: 0 },
         },
       },
       {
         extends: true,
         test: {
-          name: "on real servers",
-          include: onRealServers,
-          fileParallelism: false,
-          maxWorkers: 1,
-          // Clusters of the lab run beside them, and may take the processors for a while: so the same second attempt as below.
-          testTimeout: 300_000,
-          retry: 1,
+          name: "pure with mocks",
+          include: mockingFiles,
+          exclude: notUnitFiles,
+          maxWorkers: 2,
           sequence: { groupOrder: 1 },
         },
       },
       {
         extends: true,
         test: {
-          name: "live on the lab",
-          include: [onTheLab],
-          maxWorkers: 3,
-          // A cluster elects when its own timers say, on processors it shares with other clusters: a scenario may be tried once more, from a
-          // cluster that is well again. The closing lines name each that needed it, with what it said, and more than a few fail the run.
+          name: "on real servers",
+          include: serverFiles,
+          exclude: labFiles,
+          // These tests log in to this machine and share its lease files.
+          fileParallelism: false,
+          maxWorkers: 1,
+          // Lab clusters run at the same time and can hold the CPUs for a while.
+          testTimeout: 300_000,
           retry: 1,
           sequence: { groupOrder: 2 },
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: "live on the lab",
+          include: labFiles,
+          maxWorkers: isListing ? 1 : 2,
+          testTimeout: 300_000,
+          // Elections depend on the cluster's own timers, and the clusters share the CPUs. The summary names every scenario that needed its
+          // second attempt, and more than a few fail the run.
+          retry: 1,
+          sequence: { groupOrder: 3 },
+          ...(isListing
+            ? { isolate: false }
+            : { pool: isolatedPool, globalSetup: ["test/setup/isolation/download.ts"] }),
         },
       },
     ],

@@ -1,5 +1,6 @@
-import { accessSync, constants, existsSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { accessSync, constants, existsSync, readFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { recipeOf } from "./clusters/recipes";
 
 /** The programs that the lab runs on the machine itself, and the Debian packages they come in. */
@@ -17,21 +18,29 @@ const programs: Readonly<Record<string, string>> = {
   unshare: "util-linux",
 };
 
-/** What builds the layers of clusters that Debian has no packages for. */
-const programsForLayers: Readonly<Record<string, string>> = { mvn: "maven" };
+/** The programs that a layer's recipe may call, and how to get each. */
+const layerPrograms: Readonly<Record<string, string>> = {
+  mvn: "apt-get install maven",
+  pip: "apt-get install python3-pip",
+  micromamba: "install it and put it on PATH",
+};
 
 /** Null where the lab can run these clusters; otherwise the sentence that says why it cannot, and what would help. */
 export function whyNoLab(...clusters: readonly string[]): string | null {
   if (process.platform !== "linux") return "the lab's hosts need Linux";
   if (process.getuid?.() !== 0) return "the lab's hosts need root: they have networks and mounts of their own";
-  const hasLayers = clusters.some((name) => (recipeOf(name).layers ?? []).length > 0);
-  const needed = { ...programs, ...(hasLayers ? programsForLayers : {}) };
-  const missing = Object.keys(needed).filter((program) => !isThere(program));
+  const missing = Object.keys(programs).filter((program) => !isThere(program));
   if (missing.length > 0) {
-    const debian = [...new Set(missing.map((program) => needed[program]))].join(" ");
+    const debian = [...new Set(missing.map((program) => programs[program]))].join(" ");
     return `the lab needs ${missing.join(", ")}: apt-get install ${debian}`;
   }
   if (!existsSync("/dev/loop-control")) return "the lab's hosts need loop devices for their disks: modprobe loop";
+  for (const { name } of clusters.flatMap((cluster) => recipeOf(cluster).layers ?? [])) {
+    const recipe = readFileSync(join(dirname(fileURLToPath(import.meta.url)), "layers", name, "make.sh"), "utf8");
+    for (const [program, remedy] of Object.entries(layerPrograms))
+      if (new RegExp(`^\\s*${program} `, "m").test(recipe) && !isThere(program))
+        return `the lab's layer "${name}" needs ${program}: ${remedy}`;
+  }
   return null;
 }
 

@@ -7,7 +7,7 @@ import { clusterOf, desktopIn, randomFrom, Timeline, type Race, type RacingHost 
 import { readsNothing } from "../fake/reads-nothing";
 import { chooseLength } from "../setup/property-runs";
 
-const rounds = chooseLength({ short: 1_000, long: 10_000 });
+const rounds = chooseLength({ short: 3_000, long: 10_000 });
 const hosts = ["h1", "h2", "h3"];
 const failover = "fake/failover";
 

@@ -1,4 +1,5 @@
 import type { Reporter, TestCase, TestModule, Vitest } from "vitest/node";
+import { joinTitles } from "./tiers/scenario";
 
 /** Tests on real servers that may need their second attempt in one suite; more than these are a fault, of the product or of its tests. */
 const mostSecondAttempts = 6;
@@ -8,27 +9,33 @@ const mostSecondAttempts = 6;
  * at its second attempt, by name and with what it said.
  */
 export class ClosingLineReporter implements Reporter {
-  private isFiltered = false;
+  private filter: RegExp | undefined;
 
   onInit(vitest: Vitest): void {
-    this.isFiltered = vitest.config.testNamePattern !== undefined;
+    this.filter = vitest.config.testNamePattern;
   }
 
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly unknown[]): void {
     const counts = { passed: 0, failed: unhandled.length, skipped: 0 };
     let secondAttempts = 0;
     for (const module of modules) {
-      counts.failed += module.errors().length > 0 ? 1 : 0;
+      // A suite whose beforeAll fails reports its tests as skipped, and the error on the suite.
+      for (const suite of [module, ...module.children.allSuites()]) {
+        const [error] = suite.errors();
+        if (error === undefined) continue;
+        counts.failed += 1;
+        console.log(`failed: ${suite.type === "module" ? suite.relativeModuleId : suite.fullName}${quote(error.message)}`);
+      }
       for (const test of module.children.allTests()) {
         const { state } = test.result();
-        if (state === "pending") continue;
+        // A test that `-t` left out was not asked for, so it does not count as skipped.
+        if (state === "pending" || this.filter?.test(joinTitles(test)) === false) continue;
         counts[state] += 1;
-        // What `-t` left out is counted and not named.
-        if (state === "skipped" && !this.isFiltered) console.log(`skipped: ${test.fullName}`);
-        if (state === "failed") console.log(`failed: ${test.fullName}${said(test)}`);
+        if (state === "skipped") console.log(`skipped: ${test.fullName}`);
+        if (state === "failed") console.log(`failed: ${test.fullName}${quoteError(test)}`);
         if (state === "passed" && test.diagnostic()?.flaky === true) {
           secondAttempts += 1;
-          console.log(`passed at the second attempt: ${test.fullName}${said(test)}`);
+          console.log(`passed at the second attempt: ${test.fullName}${quoteError(test)}`);
         }
       }
     }
@@ -41,8 +48,11 @@ export class ClosingLineReporter implements Reporter {
   }
 }
 
-/** What the first error of a test says, short enough for a closing list. */
-function said(test: TestCase): string {
-  const message = test.result().errors?.[0]?.message ?? "";
+function quoteError(test: TestCase): string {
+  return quote(test.result().errors?.[0]?.message ?? "");
+}
+
+/** Indents an error message and shortens it for the summary. */
+function quote(message: string): string {
   return message === "" ? "" : `\n  ${message.slice(0, 2_000).replaceAll("\n", "\n  ")}`;
 }

@@ -1,11 +1,9 @@
 #!/usr/bin/env node
-// Makes a fresh machine able to build and run Evenkeel; does nothing, quickly, where nothing is missing. Needs Node and nothing else.
+// Installs the npm packages and the named groups of Debian packages, if they are missing. Needs only Node.
+//   prepare.mjs [GROUP...]
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, statSync } from "node:fs";
-
-const forTests = process.argv.includes("--tests");
-const forLab = process.argv.includes("--lab");
-const isCi = process.env.CI === "true";
+import { delimiter, join } from "node:path";
 
 /** Debian packages by what they are for. */
 const packages = {
@@ -34,18 +32,17 @@ const packages = {
   ],
   // The hosts have their own packages, in a root file system that the lab builds; these are what builds and runs it.
   // What Debian has no package for (Kafka, for one) comes from Maven Central.
-  layers: ["maven"],
+  layers: [...(hasProgram("mvn") ? [] : ["maven"]), ...(hasProgram("pip") ? [] : ["python3-pip"])],
   lab: ["openssh-client", "mmdebstrap", "lxcfs", "nftables", "iproute2", "e2fsprogs", "mount", "util-linux"],
 };
 
 installNodePackages();
-installSystemPackages(
-  [
-    forLab ? packages.lab : packages.app,
-    forTests ? packages.tests : [],
-    forTests && isCi ? [...packages.ci, ...packages.lab, ...packages.layers] : [],
-  ].flat(),
-);
+installSystemPackages([...new Set(process.argv.slice(2).flatMap(listPackages))]);
+
+function listPackages(group) {
+  if (!Object.hasOwn(packages, group)) throw new Error(`There is no package group "${group}".`);
+  return packages[group];
+}
 
 function installNodePackages() {
   const installed = "node_modules/.package-lock.json";
@@ -90,4 +87,8 @@ function isInstalled(name) {
     // dpkg-query ends with 1 for a package it has never heard of.
     return false;
   }
+}
+
+function hasProgram(name) {
+  return (process.env.PATH ?? "").split(delimiter).some((directory) => existsSync(join(directory, name)));
 }

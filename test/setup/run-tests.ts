@@ -1,127 +1,123 @@
-// Runs every suite, prints what failed and `N passed, N failed, N skipped` over all of them last, and ends with 1 when anything failed.
-import { spawn } from "node:child_process";
-import { createInterface } from "node:readline";
+// Runs one tier of tests. The last line of the output is `N passed, N failed, N skipped`, and the exit code is 1 if anything failed.
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { Argument, Command, Option } from "commander";
+import { engines } from "../../main/engine/registry";
+import { checkEnginesPage } from "./depth/held-against-page";
 import { forgetShown } from "./depth/recordings-file";
-import { heldAgainstPage } from "./depth/held-against-page";
-import { heavyLabs } from "./lab-order";
+import { addOutcomes, evaluateCheck, failSkipped, type Outcome } from "./tiers/outcome";
+import { narrowPlan, planAll, planCi, planDefault, planLab, type Plan } from "./tiers/plan";
+import { runStage } from "./tiers/run-stage";
 import { whatIsSkipped } from "./what-is-skipped";
 
-interface Suite {
-  readonly name: string;
-  readonly command: readonly string[];
-  /** Its closing lines count tests; without it the suite is one test, which its exit code tells. */
-  readonly counts?: true;
+interface Options {
+  readonly list?: true;
+  readonly stage?: readonly string[];
+  readonly commit?: string;
+  readonly share?: number;
+  readonly only?: "core" | "share";
+  readonly afterNpmTest?: true;
 }
-
-interface Counts {
-  passed: number;
-  failed: number;
-  skipped: number;
-}
-
-const onTheLab = ["vitest", "run", "--project", "live on the lab"];
-const heavyFiles = heavyLabs.map((name) => `test/live/${name}.test.ts`);
-
-/** Alone: each computes on every processor. */
-const first: readonly Suite[] = [
-  { name: "types", command: ["tsc", "-p", "."] },
-  { name: "lint", command: ["oxlint"] },
-  { name: "formatting", command: ["oxfmt", "--check", "."] },
-  { name: "build", command: ["electron-vite", "build"] },
-  { name: "unit", command: ["vitest", "run", "--project", "pure"], counts: true },
-];
-/** One after another: they share the locks of this machine, whose sshd they log in to. */
-const onThisMachine: readonly Suite[] = [
-  { name: "servers", command: ["vitest", "run", "--project", "on real servers"], counts: true },
-  { name: "app", command: ["playwright", "test"], counts: true },
-];
-/** Beside those: these clusters wait for their timers more than they compute. */
-const lightLab: Suite = {
-  name: "lab",
-  command: [...onTheLab, ...heavyFiles.map((file) => `--exclude=${file}`)],
-  counts: true,
-};
-/** Last and alone: beside them no deadline of another suite would hold. */
-const heavyLab: Suite = { name: "heavy lab", command: [...onTheLab, ...heavyFiles], counts: true };
-const suites = [...first, ...onThisMachine, lightLab, heavyLab];
-
-/** A reporter's line about a test that failed or needed a second attempt, and the indented lines of what it said. */
-const toldAgain = /^(?:failed|passed at the second attempt): .*(?:\n {2}.*)*/gm;
 
 const isCi = process.env.CI === "true";
-const told: string[] = [];
-const total: Counts = { passed: 0, failed: 0, skipped: 0 };
+/** `npm test` leaves its outcome here, so that CI's closing line can include it. */
+const npmTestOutcome = "artifacts/npm-test.json";
+process.env.VITE_CONFIG_NATIVE_IGNORE_WARNING = "true";
+// Loading Vitest sets NODE_ENV and other variables in this process, and the build must not inherit them.
+const originalEnvironment = { ...process.env };
 
-announce();
-forgetShown();
-await inTurn(first);
-await Promise.all([inTurn(onThisMachine), runSuite(lightLab, "lab | ")]);
-await runSuite(heavyLab);
-const broken = whatPageBreaks();
-told.push(...broken.map((line) => `failed: ${line}`));
-total[broken.length === 0 ? "passed" : "failed"] += 1;
-if (told.length > 0) console.log(`\n${told.join("\n")}`);
-console.log(`\n${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`);
-process.exitCode = total.failed === 0 ? 0 : 1;
+const command = new Command("run-tests")
+  .addArgument(new Argument("<tier>").choices(["default", "lab", "all", "ci"]))
+  .argument("[engine]", "lab: run only this engine's scenarios")
+  .option("--list", "print the stages and the lab tests, and run nothing")
+  .option("--stage <names...>", "run only these stages")
+  .option("--commit <hash>", "ci: choose the share for this commit instead of HEAD")
+  .option("--share <number>", "ci: choose this share", Number)
+  .addOption(new Option("--only <part>", "ci: run only this part of the lab tests").choices(["core", "share"]))
+  .addOption(new Option("--after-npm-test").hideHelp())
+  .parse();
+const [tier, engine] = command.args;
+const options = command.opts<Options>();
 
-function announce(): void {
-  const skipped = whatIsSkipped();
-  const hasLab = !skipped.some(({ what }) => what.includes("on the lab"));
-  console.log(`This runs ${suites.map(({ name }) => name).join(", ")}.`);
-  console.log(`On two processors it takes about ${hasLab ? 65 : 20} minutes.`);
-  for (const { what, why } of skipped) console.log(`${isCi ? "will fail" : "will be skipped"}: ${what} (${why})`);
+const plan = await makePlan().catch((error: unknown) => command.error((error as Error).message, { exitCode: 2 }));
+process.env = originalEnvironment;
+if (options.list === true) printList(plan);
+else printOutcome(plan, await runPlan(plan));
+
+async function makePlan(): Promise<Plan> {
+  if (engine !== undefined && tier !== "lab") throw new Error(`To test one engine, run: npm run test:lab ${engine}`);
+  if (tier !== "ci" && (options.commit ?? options.share ?? options.only) !== undefined)
+    throw new Error("--commit, --share and --only are options of .ci/run.");
+  const plan = await planTier(engines.map(({ id }) => id));
+  return options.stage === undefined ? plan : narrowPlan(plan, options.stage);
 }
 
-function whatPageBreaks(): readonly string[] {
-  try {
-    return heldAgainstPage();
-  } catch (error) {
-    // The unit tests ended before they wrote down what is recorded.
-    return [String(error)];
+async function planTier(ids: readonly string[]): Promise<Plan> {
+  if (tier === "lab") return planLab(engine, ids);
+  if (tier === "all") return planAll();
+  if (tier === "ci") return planCi({ commit: resolveCommit(), share: options.share, only: options.only }, ids);
+  return planDefault();
+}
+
+function resolveCommit(): string {
+  const { commit = "HEAD" } = options;
+  if (/^[0-9a-f]{7,}$/i.test(commit)) return commit;
+  if (commit === "HEAD" && !existsSync(".git")) {
+    console.log("This is not a Git checkout, so the first share runs. --share chooses another.");
+    return "0000000";
   }
+  // CI often runs as root in a checkout that another account owns, which Git refuses by default.
+  const args = ["-c", `safe.directory=${process.cwd()}`, "rev-parse", "--verify", "--end-of-options", commit];
+  return execFileSync("git", args, { encoding: "utf8", stdio: "pipe" }).trim();
 }
 
-async function inTurn(some: readonly Suite[]): Promise<void> {
-  for (const suite of some) await runSuite(suite);
+function printList({ phases, all, selected, summary }: Plan): void {
+  for (const scenario of all)
+    if (selected.includes(scenario) || tier === "ci")
+      console.log(`${selected.includes(scenario) ? "run " : "omit"} ${scenario.file}: ${scenario.title}`);
+  console.log([describeStages(phases), ...summary].join("\n"));
 }
 
-async function runSuite({ name, command, counts }: Suite, prefix = ""): Promise<void> {
-  console.log(`\n== ${name}`);
-  const startedAt = Date.now();
-  const ended = await run(command, prefix);
-  console.log(`== ${name}: ${Math.round((Date.now() - startedAt) / 1000)} s`);
-  if (counts) told.push(...(ended.output.match(toldAgain) ?? []));
-  const counted = counts ? countsOf(ended.output) : null;
-  const result = counted ?? { passed: ended.code === 0 ? 1 : 0, failed: ended.code === 0 ? 0 : 1, skipped: 0 };
-  // A runner that ends badly has failed, whatever it counted; one that must count and did not has failed too.
-  if (ended.code !== 0 || (counts && counted === null)) result.failed = Math.max(1, result.failed);
-  total.passed += result.passed;
-  total.failed += result.failed + (isCi ? result.skipped : 0);
-  total.skipped += isCi ? 0 : result.skipped;
+function describeStages(phases: Plan["phases"]): string {
+  const names = phases.flat(2).map(({ name }) => name);
+  return `Stages: ${names.join(", ")}.`;
 }
 
-/** Shows what the command prints while it prints it, and keeps it to be counted. */
-function run(
-  command: readonly string[],
-  prefix: string,
-): Promise<{ readonly code: number | null; readonly output: string }> {
-  return new Promise((resolve, reject) => {
-    const child = spawn("npx", command, {
-      stdio: ["ignore", "pipe", "pipe"],
-      env: { ...process.env, EVENKEEL_WHOLE_RUN: "true", VITE_CONFIG_NATIVE_IGNORE_WARNING: "true" },
-    });
-    const lines: string[] = [];
-    createInterface(child.stdout).on("line", (line) => {
-      lines.push(line);
-      console.log(`${prefix}${line}`);
-    });
-    createInterface(child.stderr).on("line", (line) => console.error(`${prefix}${line}`));
-    child.once("error", reject);
-    child.once("close", (code) => resolve({ code, output: lines.join("\n") }));
-  });
+async function runPlan({ phases, all, summary, outcomes }: Plan): Promise<Outcome> {
+  console.log([describeStages(phases), ...summary].join("\n"));
+  if (tier !== "default")
+    for (const { what, why } of whatIsSkipped(tier === "lab"))
+      console.log(`${isCi ? "will fail" : "will be skipped"}: ${what} (${why})`);
+  const results = [...outcomes];
+  if (options.afterNpmTest === true) results.unshift(readNpmTestOutcome());
+  else {
+    forgetShown();
+    rmSync(npmTestOutcome, { force: true });
+  }
+  for (const phase of phases) {
+    const lanes = phase.filter((lane) => lane.length > 0);
+    await Promise.all(
+      lanes.map(async (lane, index) => {
+        for (const stage of lane) results.push(await runStage(stage, index === 0 ? "" : `${stage.name} | `));
+      }),
+    );
+  }
+  const hasUnitTests = options.afterNpmTest === true || phases.flat(2).some(({ name }) => name === "unit");
+  const labTitles = all.map(({ title }) => title);
+  if (hasUnitTests || labTitles.length > 0) results.push(evaluateCheck(checkEnginesPage(labTitles, hasUnitTests)));
+  const outcome = addOutcomes(results);
+  if (tier === "default") writeFileSync(npmTestOutcome, JSON.stringify(outcome));
+  return outcome;
 }
 
-function countsOf(output: string): Counts | null {
-  const last = [...output.matchAll(/^(\d+) passed, (\d+) failed, (\d+) skipped$/gm)].at(-1);
-  return last === undefined ? null : { passed: Number(last[1]), failed: Number(last[2]), skipped: Number(last[3]) };
+function readNpmTestOutcome(): Outcome {
+  if (!existsSync(npmTestOutcome)) return evaluateCheck(["npm test ended before it counted its tests"]);
+  return JSON.parse(readFileSync(npmTestOutcome, "utf8")) as Outcome;
+}
+
+function printOutcome({ summary }: Plan, outcome: Outcome): void {
+  const { passed, failed, skipped, notes, durations } = isCi ? failSkipped(outcome) : outcome;
+  console.log(["", `Durations: ${durations.join(", ")}.`, ...summary, ...notes, ""].join("\n"));
+  console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);
+  process.exitCode = failed === 0 ? 0 : 1;
 }

@@ -1,9 +1,12 @@
+import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { clusterRecipes } from "../lab/clusters/recipes";
 import { whatIsMissing } from "../lab/embedded/embedded-cluster";
 import { whyNoKeyring } from "../lab/keyring";
 import { systemSshd } from "../lab/sshd";
 import { whyNoLab } from "../lab/why-no-lab";
+import { electronProgram } from "./electron-runtime.mjs";
 
 /** A kind of tests that this machine cannot run, and why. */
 export interface SkippedTests {
@@ -11,11 +14,17 @@ export interface SkippedTests {
   readonly why: string;
 }
 
-/** Said before a run; each test that is skipped is named once more at its end. In CI these fail instead. */
-export function whatIsSkipped(): readonly SkippedTests[] {
+type Requirement = readonly [tests: string, whyNot: string | null];
+
+/** Printed before a run. In CI these tests fail instead. */
+export function whatIsSkipped(isLabOnly: boolean): readonly SkippedTests[] {
   const isRoot = process.getuid?.() === 0;
-  const all: readonly (readonly [string, string | null])[] = [
-    ["live scenarios on the lab, every engine in the app", whyNoLab()],
+  const whyNoHosts = whyNoLab();
+  const lab: readonly Requirement[] =
+    whyNoHosts === null
+      ? clusterRecipes.map(({ name }) => [`lab scenarios on the cluster "${name}"`, whyNoLab(name)])
+      : [["lab scenarios, and every engine in the app", whyNoHosts]];
+  const others: readonly Requirement[] = [
     ["the main job on a real PostgreSQL cluster", whatIsMissing()],
     ["logins, keys, host keys and links on a real sshd", systemSshd() === null ? "no OpenSSH sshd" : null],
     ["logins by password, login shells, sudo, the installed package", isRoot ? null : "only root may make accounts"],
@@ -24,7 +33,16 @@ export function whatIsSkipped(): readonly SkippedTests[] {
     ["inventories as Ansible reads them", lacks("ansible-inventory")],
     ["logins by Kerberos", lacks("krb5kdc")],
   ];
-  return all.flatMap(([what, why]) => (why === null ? [] : [{ what, why }]));
+  return [...lab, ...(isLabOnly ? [] : others)].flatMap(([what, why]) => (why === null ? [] : [{ what, why }]));
+}
+
+/** Null if the app can open a window here, on a real or a virtual display. */
+export function whyNoWindow(): string | null {
+  if (process.platform !== "linux") return null;
+  if (process.env.DISPLAY === undefined && lacks("Xvfb") !== null) return "there is no display and no Xvfb";
+  const { stdout } = spawnSync("ldd", [electronProgram()], { encoding: "utf8" });
+  const missing = [...stdout.matchAll(/(\S+) => not found/g)].map(([, library]) => library);
+  return missing.length === 0 ? null : `Electron needs ${missing.join(", ")}`;
 }
 
 function lacks(program: string): string | null {

@@ -5,7 +5,7 @@ import { keepShown, readRecordings } from "./recordings-file";
 
 const committed = "docs/engines.md";
 
-/** Keeps what a part of a whole run showed of every engine; `test/setup/run-tests.ts` holds all parts against the committed page. */
+/** Saves the results that concern an engine. `test/setup/run-tests.ts` checks those of all its stages against the committed page. */
 export class DepthReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
     const tests = modules.flatMap((module) =>
@@ -19,7 +19,7 @@ export class DepthReporter implements Reporter {
       tests.filter((test) => test.kind === "live" && test.state === state).length;
     if (tests.some(({ kind }) => kind === "live"))
       console.log(`live scenarios: ${live("passed")} passed, ${live("failed")} failed, ${live("skipped")} not run`);
-    if (process.env.EVENKEEL_WHOLE_RUN === "true") keepShown(tests);
+    if (process.env.EVENKEEL_KEEP_SHOWN === "true") keepShown(tests);
     // Brings the page up to what this run showed: `EVENKEEL_DEPTH=write npx vitest run test/setup/depth test/live/etcd.test.ts`.
     if (process.env.EVENKEEL_DEPTH === "write") {
       const depths = depthOf(readRecordings(), tests);

@@ -49,6 +49,16 @@ describe("the engine depth table", () => {
     ]);
   });
 
+  it("accepts a partial run and a scenario that the page lacks, but not a failure or a deleted scenario", () => {
+    const found = test("live: etcd / A: finds it", "passed");
+    const hangs = "live: etcd / leader-hung: hangs";
+    const page = depthPage(depthOf(recordings, [found, test(hangs, "passed")]));
+    const check = (...tests: ShownTest[]) => brokenPromises(page, depthOf(recordings, tests), tests);
+    expect(check(found, test(hangs, "skipped"), test("live: etcd / new-row: is new", "passed"))).toEqual([]);
+    expect(check(found, test(hangs, "skipped"), test(hangs, "failed"))).toHaveLength(1);
+    expect(check(found)).toHaveLength(1);
+  });
+
   it("is committed for every engine and recovery there is", () => {
     const all = engines.map((engine) => recordingsOf(engine.id, engine.recoveries));
     writeRecordings(all);

@@ -30,8 +30,6 @@ export interface DepthRow {
 export interface EngineDepth {
   readonly engine: string;
   readonly rows: readonly DepthRow[];
-  /** Whether any live scenario of it ran; where none did, nothing that is promised as live is denied. */
-  readonly ranLive: boolean;
 }
 
 export const abilities: Readonly<Record<string, string>> = {
@@ -90,7 +88,7 @@ export function depthOf(engines: readonly EngineRecordings[], tests: readonly Sh
         shownBy: isRecorded ? sentencesOf(of("recorded")) : [],
       };
     });
-    return { engine, rows, ranLive: own.some(({ kind, state }) => kind === "live" && state !== "skipped") };
+    return { engine, rows };
   });
 }
 
@@ -106,7 +104,7 @@ export function depthPage(depths: readonly EngineDepth[]): string {
   });
   return `# Engines: what is shown of each
 
-Written by \`npm test\` from the tests that ran, to \`artifacts/engines.md\`; never by hand. _Shown live_: done on real servers of the lab.
+Written by \`npm run test:all\` from the tests that ran, to \`artifacts/engines.md\`; never by hand. _Shown live_: done on real servers of the lab.
 _Recorded only_: judged on recordings of real servers. _Not yet_: neither. A run fails when this page promises more than it showed.
 
 ${parts.join("\n\n")}
@@ -169,19 +167,20 @@ export function mergedWith(
 
 const rank: Readonly<Record<Depth, number>> = { "not yet": 0, "recorded only": 1, "shown live": 2 };
 
-/** What a page promises and the run did not show. Where no live scenario of an engine ran, a promise of one must still have its test. */
+/** The page's claims that a run contradicts. A row whose scenarios were all left out keeps its claim as long as one of them exists. */
 export function brokenPromises(
   page: string,
   depths: readonly EngineDepth[],
   tests: readonly ShownTest[],
+  checked: Readonly<Partial<Record<Depth, boolean>>> = {},
 ): readonly string[] {
   return [...promisesOf(page)].flatMap(([key, promised]) => {
     const [engine = "", row = ""] = key.split(" / ");
-    const depth = depths.find((one) => one.engine === engine);
-    const shown = depth?.rows.find((one) => one.row === row)?.depth ?? "not yet";
-    if (rank[shown] >= rank[promised]) return [];
-    const waits = tests.some((test) => test.engine === engine && test.row === row && test.kind === "live");
-    if (promised === "shown live" && depth?.ranLive === false && waits) return [];
+    const shown = depths.find((one) => one.engine === engine)?.rows.find((one) => one.row === row)?.depth ?? "not yet";
+    if (checked[promised] === false || rank[shown] >= rank[promised]) return [];
+    const scenarios = tests.filter((test) => test.engine === engine && test.row === row && test.kind === "live");
+    const isLeftOut = scenarios.length > 0 && scenarios.every(({ state }) => state === "skipped");
+    if (promised === "shown live" && isLeftOut) return [];
     return [`${key}: the page says "${promised}", the run showed "${shown}"`];
   });
 }

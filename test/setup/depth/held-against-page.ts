@@ -1,17 +1,24 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { brokenPromises, depthOf, depthPage } from "./depth-table";
-import { readRecordings, readShown } from "./recordings-file";
+import { engines } from "../../../main/engine/registry";
+import { brokenPromises, depthOf, depthPage, mergedWith, parseTitle } from "./depth-table";
+import { recordingsOf } from "./recordings";
+import { readShown } from "./recordings-file";
 
 const committed = "docs/engines.md";
 const written = "artifacts/engines.md";
 
-/** Writes what a whole run showed of every engine, and gives what the committed page promises beyond it. */
-export function heldAgainstPage(): readonly string[] {
-  const tests = readShown();
-  const depths = depthOf(readRecordings(), tests);
+/**
+ * Returns the claims of the committed page that this run contradicts, and writes an updated page. `labTitles` are the titles of all lab
+ * tests, whether or not they ran; without them the claims about the lab are not checked. Likewise for the unit tests and the recordings.
+ */
+export function checkEnginesPage(labTitles: readonly string[], hasUnitTests: boolean): readonly string[] {
+  const tests = [...readShown(), ...labTitles.flatMap((title) => parseTitle(title, "skipped") ?? [])];
+  const depths = depthOf(
+    engines.map(({ id, recoveries }) => recordingsOf(id, recoveries)),
+    tests,
+  );
   const page = readFileSync(committed, "utf8");
-  writeFileSync(written, depthPage(depths));
-  if (page !== readFileSync(written, "utf8"))
-    console.log(`${written} differs from ${committed}; where it shows more, copy it there`);
-  return brokenPromises(page, depths, tests).map((promise) => `${committed}: ${promise}`);
+  writeFileSync(written, depthPage(mergedWith(page, depths, tests)));
+  const checked = { "shown live": labTitles.length > 0, "recorded only": hasUnitTests };
+  return brokenPromises(page, depths, tests, checked).map((promise) => `${committed}: ${promise}`);
 }

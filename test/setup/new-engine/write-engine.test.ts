@@ -14,7 +14,7 @@ function run(program: string, ...words: readonly string[]): string {
     cwd: root,
     encoding: "utf8",
     // This run's page of what is shown is none of its business.
-    env: { ...process.env, EVENKEEL_WHOLE_RUN: "" },
+    env: { ...process.env, EVENKEEL_KEEP_SHOWN: "" },
   });
   return status === 0 ? "" : `${stdout}${stderr}`;
 }

@@ -1,0 +1,31 @@
+// Lab tests run without a route out, so everything they need is downloaded and built first.
+import { relative } from "node:path";
+import type { TestProject } from "vitest/node";
+import { clusterRecipes } from "../../lab/clusters/recipes";
+import { layersOf } from "../../lab/hosts/layers";
+import { rootFileSystem } from "../../lab/hosts/root-filesystem";
+import { whyNoLab } from "../../lab/why-no-lab";
+import { electronProgram } from "../electron-runtime.mjs";
+import { findLabFiles, readWithHelpers } from "../test-files";
+
+/** Builds the root file system and the layers of every cluster that these files name, and fetches Electron if they open a window. */
+export async function downloadForLab(files: readonly string[]): Promise<void> {
+  if (files.length === 0 || whyNoLab() !== null) return;
+  const source = files.map((file) => readWithHelpers(file)).join("\n");
+  if (source.includes("electronProgram(")) electronProgram();
+  const base = await rootFileSystem(console.log);
+  const named = clusterRecipes.filter(({ name }) => source.includes(`"${name}"`) && whyNoLab(name) === null);
+  for (const recipe of named)
+    try {
+      await layersOf(recipe, base, console.log);
+    } catch (error) {
+      // Only the tests that need this layer should fail, and they do when they start their lab.
+      console.error(`The tests of ${recipe.name} will fail: ${String(error)}`);
+    }
+}
+
+/** Vitest's global setup for the lab project. */
+export async function setup({ vitest }: TestProject): Promise<void> {
+  const running = new Set(vitest.state.getPaths().map((path) => relative(".", path)));
+  await downloadForLab(findLabFiles().filter((file) => running.has(file)));
+}

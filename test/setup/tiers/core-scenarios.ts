@@ -1,0 +1,55 @@
+import { getFileStem, parseSubject, type Scenario } from "./scenario";
+
+/** Core in every engine's main file. Discovery (A) comes first there, and the later scenarios use the cluster that it found. */
+const commonRows = ["A", "B", "leader-killed", "node-killed", "member-killed", "split-view"];
+
+/** A leader that only seems to be down must not be replaced, and one that comes back must not lead next to its successor. */
+const leaderRows = ["leader-hung", "leader-slow", "leader-unseen", "leader-alone", "leader-restarts"];
+
+/**
+ * The scenarios that CI runs on every commit, by file under test/live and by row: the main recovery, and those that guard against two
+ * leaders or lost writes. A scenario can also be tagged: `it("…", { tags: ["core"] }, …)`. It must pass when only the core scenarios of
+ * its file run.
+ */
+export const coreRows: Readonly<Record<string, readonly string[]>> = {
+  postgresql: [
+    ...leaderRows,
+    "switchover",
+    "failover",
+    "failover-on-attestation",
+    "start-primary",
+    "majority-partition",
+  ],
+  patroni: [...leaderRows, "switchover", "failover", "leader-changed", "end-second-primary", "store-lost-midway"],
+  "redis-cluster": [...leaderRows, "failover", "forced-failover", "takeover", "majority-partition"],
+  "redis-sentinel": [...leaderRows, "failover", "failover-after-loss"],
+  etcd: ["move-leader", "lone-member", "replace-member"],
+  zookeeper: ["move-leadership", "serves-alone"],
+  kafka: ["two-brokers-killed", "elect-unclean"],
+  cassandra: ["hints"],
+  hdfs: ["failover", "force-active", "take-over", "leader-slow", "leader-unseen", "leader-alone"],
+  yarn: ["failover"],
+  "kept-down": ["kept-down"],
+  "planned-work": ["by-itself", "fence-old-leader"],
+};
+
+export function isCore(scenario: Scenario, engines: readonly string[]): boolean {
+  // The tests of the lab itself and of practice mode belong to the server and app suites, which CI runs whole.
+  if (!scenario.file.startsWith("test/live/") || scenario.tags.includes("core")) return true;
+  const stem = getFileStem(scenario.file);
+  const row = parseSubject(scenario)?.row;
+  if (row === undefined || scenario.file !== `test/live/${stem}.test.ts`) return false;
+  return (engines.includes(stem) && commonRows.includes(row)) || (coreRows[stem]?.includes(row) ?? false);
+}
+
+/** Entries above that match no scenario, and engines without a core scenario. A rename must not take a scenario out of CI unnoticed. */
+export function findStaleCoreRows(scenarios: readonly Scenario[], engines: readonly string[]): readonly string[] {
+  const existing = new Set(scenarios.map((one) => `${one.file} ${parseSubject(one)?.row ?? ""}`));
+  const required = [
+    ...engines.map((engine) => [engine, "A"] as const),
+    ...Object.entries(coreRows).flatMap(([stem, rows]) => rows.map((row) => [stem, row] as const)),
+  ];
+  return required
+    .filter(([stem, row]) => !existing.has(`test/live/${stem}.test.ts ${row}`))
+    .map(([stem, row]) => `test/live/${stem}.test.ts has no scenario "${row}", which core-scenarios.ts expects`);
+}

@@ -1,0 +1,31 @@
+import { relative } from "node:path";
+import { createVitest } from "vitest/node";
+import { joinTitles, type Scenario } from "./scenario";
+
+/** Loads the lab's test files without running them. Includes the tests that this machine would skip. */
+export async function listScenarios(): Promise<readonly Scenario[]> {
+  process.env.EVENKEEL_LIST_ONLY = "true";
+  const vitest = await createVitest("test", { project: ["live on the lab"], watch: false, reporters: [{}] });
+  try {
+    const { testModules, unhandledErrors } = await vitest.collect();
+    const errors = [
+      ...unhandledErrors.map(String),
+      ...testModules.flatMap((module) => module.errors().map(({ message }) => `${module.moduleId}: ${message}`)),
+    ];
+    if (errors.length > 0) throw new Error(`The lab's test files could not be loaded:\n${errors.join("\n")}`);
+    return testModules
+      .toSorted((one, other) => (one.moduleId < other.moduleId ? -1 : 1))
+      .flatMap((module) =>
+        [...module.children.allTests()].map((test) => ({
+          file: relative(".", module.moduleId).replaceAll("\\", "/"),
+          title: test.name,
+          fullName: joinTitles(test),
+          tags: test.tags,
+        })),
+      );
+  } finally {
+    delete process.env.EVENKEEL_LIST_ONLY;
+    await vitest.close();
+  }
+}
+

@@ -1,0 +1,60 @@
+import type { Stage } from "./stages";
+
+/** The result of a stage, or of several together. */
+export interface Outcome {
+  readonly passed: number;
+  readonly failed: number;
+  readonly skipped: number;
+  /** Repeated above the closing line: failures, and tests that needed a second attempt. */
+  readonly notes: readonly string[];
+  readonly durations: readonly string[];
+}
+
+const empty: Outcome = { passed: 0, failed: 0, skipped: 0, notes: [], durations: [] };
+
+/** A reporter's line about one test, and the indented error below it. */
+const notePattern = /^(?:failed|skipped|passed at the second attempt): .*(?:\n {2}.*)*/gm;
+
+export function evaluateStage(stage: Stage, exitCode: number | null, output: string): Outcome {
+  const crash = `${stage.name} ended with ${exitCode === null ? "a signal" : `exit code ${exitCode}`}`;
+  if (stage.countsTests !== true) return evaluateCheck(exitCode === 0 ? [] : [crash]);
+  const last = [...output.matchAll(/^(\d+) passed, (\d+) failed, (\d+) skipped$/gm)].at(-1);
+  if (last === undefined) return evaluateCheck([`${crash} and did not count its tests`]);
+  const [passed = 0, failed = 0, skipped = 0] = last.slice(1).map(Number);
+  const counted = { ...empty, passed, failed, skipped, notes: output.match(notePattern) ?? [] };
+  const total = passed + failed + skipped;
+  const expected = stage.expectedTests ?? 1;
+  const problems = [
+    ...(exitCode !== 0 && failed === 0 ? [crash] : []),
+    ...(total < expected ? [`${stage.name} ran ${total} tests instead of at least ${expected}`] : []),
+  ];
+  return problems.length === 0 ? counted : addOutcomes([counted, evaluateCheck(problems)]);
+}
+
+/** Counts a check as one test, which passes if it found no problem. */
+export function evaluateCheck(problems: readonly string[]): Outcome {
+  if (problems.length === 0) return { ...empty, passed: 1 };
+  return { ...empty, failed: 1, notes: problems.map((problem) => `failed: ${problem}`) };
+}
+
+export function countSkipped(what: string): Outcome {
+  return { ...empty, skipped: 1, notes: [`skipped: ${what}`] };
+}
+
+export function addOutcomes(outcomes: readonly Outcome[]): Outcome {
+  return outcomes.reduce(
+    (sum, one) => ({
+      passed: sum.passed + one.passed,
+      failed: sum.failed + one.failed,
+      skipped: sum.skipped + one.skipped,
+      notes: [...sum.notes, ...one.notes],
+      durations: [...sum.durations, ...one.durations],
+    }),
+    empty,
+  );
+}
+
+/** CI installs everything, so a test that is skipped there has failed. */
+export function failSkipped(outcome: Outcome): Outcome {
+  return { ...outcome, failed: outcome.failed + outcome.skipped, skipped: 0 };
+}

@@ -1,0 +1,35 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { delimiter, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { downloadForLab } from "../isolation/download";
+import { isolateNetwork } from "../isolation/network";
+import { evaluateStage, type Outcome } from "./outcome";
+import type { Stage } from "./stages";
+
+/** Runs a stage and prints its output as it comes, each line after `prefix`. */
+export async function runStage(stage: Stage, prefix: string): Promise<Outcome> {
+  console.log(`\n== ${stage.name}`);
+  const startedAt = Date.now();
+  if (stage.labSpecs !== undefined) await downloadForLab(stage.labSpecs);
+  const [program, ...args] = stage.labSpecs === undefined ? stage.command : isolateNetwork(stage.command);
+  const child = spawn(program, args, {
+    stdio: ["ignore", "pipe", "pipe"],
+    env: {
+      ...process.env,
+      PATH: `${resolve("node_modules/.bin")}${delimiter}${process.env.PATH ?? ""}`,
+      EVENKEEL_KEEP_SHOWN: "true",
+      ...stage.environment,
+    },
+  });
+  const lines: string[] = [];
+  createInterface(child.stdout).on("line", (line) => {
+    lines.push(line);
+    console.log(`${prefix}${line}`);
+  });
+  createInterface(child.stderr).on("line", (line) => console.error(`${prefix}${line}`));
+  const [exitCode] = (await once(child, "close")) as [number | null];
+  const seconds = Math.round((Date.now() - startedAt) / 1000);
+  console.log(`== ${stage.name}: ${seconds} s`);
+  return { ...evaluateStage(stage, exitCode, lines.join("\n")), durations: [`${stage.name} ${seconds} s`] };
+}

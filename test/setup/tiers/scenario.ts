@@ -1,0 +1,45 @@
+import type { TestCase, TestSuite } from "vitest/node";
+
+/** One test that needs the lab. */
+export interface Scenario {
+  /** Path from the repository root. */
+  readonly file: string;
+  readonly title: string;
+  /** The titles of its suites and its own, joined by spaces as `vitest -t` sees them. */
+  readonly fullName: string;
+  readonly tags: readonly string[];
+}
+
+/** Reads `live: <engine> / <row>: …`. Returns null for any other title. */
+export function parseSubject({ title }: Scenario): { readonly engine: string; readonly row: string } | null {
+  const [, engine, row] = /^live: ([a-z-]+) \/ ([\w-]+): /.exec(title) ?? [];
+  return engine === undefined || row === undefined ? null : { engine, row };
+}
+
+/** The file's name without its directory and extension. */
+export function getFileStem(file: string): string {
+  return file.replace(/^.*\//, "").replace(/\.test\.ts$/, "");
+}
+
+/** JVM clusters keep two CPUs busy, so that the deadlines of other suites would not hold next to them. */
+export function isHeavy(file: string): boolean {
+  return /hdfs|yarn|hadoop|kafka|cassandra|by-rack/.test(getFileStem(file));
+}
+
+/** Whether `npm run test:lab ENGINE` runs a scenario: by its file's name, by its title, or else by the names of its suites. */
+export function concernsEngine(scenario: Scenario, engine: string): boolean {
+  const stem = getFileStem(scenario.file);
+  // A file that is named after the engine runs whole, because its scenarios may share one cluster.
+  if (stem === engine || stem.startsWith(`${engine}-`)) return true;
+  const subject = parseSubject(scenario);
+  if (subject !== null && subject.engine === engine) return true;
+  if (subject !== null && !scenario.file.includes("/installations/")) return false;
+  const family = ["hdfs", "yarn"].includes(engine) ? "hadoop" : (engine.split("-")[0] ?? engine);
+  const name = scenario.fullName.toLowerCase().replaceAll(" ", "-");
+  return scenario.file.startsWith("test/live/") && (stem.split("-")[0] === family || name.includes(engine));
+}
+
+/** The name that `vitest -t` matches. */
+export function joinTitles({ parent, name }: TestCase | TestSuite): string {
+  return parent.type === "module" ? name : `${joinTitles(parent)} ${name}`;
+}

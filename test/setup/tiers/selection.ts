@@ -1,0 +1,47 @@
+// Decides which lab scenarios a run includes.
+import { isCore } from "./core-scenarios";
+import type { Scenario } from "./scenario";
+import { chooseShare, divideIntoShares, longRuns } from "./shares";
+
+export interface CiRequest {
+  readonly commit: string;
+  /** Overrides the share that the commit would run. */
+  readonly share?: number | undefined;
+  readonly only?: "core" | "share" | undefined;
+}
+
+export interface CiSelection {
+  readonly scenarios: readonly Scenario[];
+  readonly hasLongRuns: boolean;
+  /** What runs and what is left out, for the log. */
+  readonly summary: readonly string[];
+}
+
+export function selectForCi(all: readonly Scenario[], engines: readonly string[], request: CiRequest): CiSelection {
+  const shares = divideIntoShares(all.filter((scenario) => !isCore(scenario, engines)));
+  const share = request.share ?? chooseShare(request.commit, shares.length);
+  const files = request.only === "core" ? [] : shares[share - 1];
+  if (files === undefined) throw new Error(`There is no share ${share}. Choose one from 1 to ${shares.length}.`);
+  const scenarios = all.filter((one) => files.includes(one.file) || (request.only !== "share" && isCore(one, engines)));
+  const leftOut = all.filter((one) => !scenarios.includes(one));
+  const describeLeftOut = (file: string): readonly string[] => {
+    const count = leftOut.filter((one) => one.file === file).length;
+    const number = shares.findIndex((one) => one.includes(file)) + 1;
+    const total = all.filter((one) => one.file === file).length;
+    return [`  ${file}: ${count} of ${total}${number === 0 ? "" : ` (share ${number})`}`];
+  };
+  const hasLongRuns = files.includes(longRuns);
+  return {
+    scenarios,
+    hasLongRuns,
+    summary: [
+      request.only === "core"
+        ? "Only the core scenarios are selected."
+        : `Share ${share} of ${shares.length}${request.share === undefined ? `, for commit ${request.commit.slice(0, 7)}` : ""}: ${files.join(", ")}`,
+      `Selected ${scenarios.length} of ${all.length} lab tests. Left out:`,
+      ...[...new Set(leftOut.map(({ file }) => file))].flatMap(describeLeftOut),
+      ...(hasLongRuns ? [] : [`  ${longRuns} (share ${shares.findIndex((one) => one.includes(longRuns)) + 1})`]),
+      "`.ci/run --list` names each test, `.ci/run --only share --share N` runs a share, `npm run test:all` runs everything.",
+    ],
+  };
+}
