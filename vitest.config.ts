@@ -7,7 +7,9 @@ import { findLabFiles, findMockingFiles } from "./test/setup/test-files";
 
 const labFiles = [...findLabFiles()];
 /** The engine generator's test is here because it runs the compiler and the linter, which takes as long as a third of the unit tests. */
-const serverFiles = ["ssh", "core", "lab", "probe", "app", "import", "setup/new-engine"].map((part) => `test/${part}/**/*.test.ts`);
+const serverFiles = ["ssh", "core", "lab", "probe", "app", "import", "setup/new-engine"].map(
+  (part) => `test/${part}/**/*.test.ts`,
+);
 const notUnitFiles = [...serverFiles, "test/live/**"];
 const mockingFiles = [...findMockingFiles()];
 

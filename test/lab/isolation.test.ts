@@ -8,11 +8,14 @@ const listRoutes = (family: string): string[] =>
     ({ dst }) => dst,
   );
 
-it.skipIf(whyNoLab() !== null)("a lab test has a network of its own, with a route to its lab and no other", async () => {
-  expect(readlinkSync("/proc/self/ns/net")).not.toBe(readlinkSync(`/proc/${process.ppid}/ns/net`));
-  expect(listRoutes("-4")).toEqual([]);
-  const lab = await startLab("etcd");
-  onTestFinished(() => lab.stop());
-  expect(listRoutes("-4")).toEqual([`${lab.record.network}.0/24`]);
-  expect(listRoutes("-6").filter((route) => !["fe80::/64", "::1"].includes(route))).toEqual([]);
-});
+it.skipIf(whyNoLab() !== null)(
+  "a lab test has a network of its own, with a route to its lab and no other",
+  async () => {
+    expect(readlinkSync("/proc/self/ns/net")).not.toBe(readlinkSync(`/proc/${process.ppid}/ns/net`));
+    expect(listRoutes("-4")).toEqual([]);
+    const lab = await startLab("etcd");
+    onTestFinished(() => lab.stop());
+    expect(listRoutes("-4")).toEqual([`${lab.record.network}.0/24`]);
+    expect(listRoutes("-6").filter((route) => !["fe80::/64", "::1"].includes(route))).toEqual([]);
+  },
+);

@@ -24,7 +24,9 @@ export class ClosingLineReporter implements Reporter {
         const [error] = suite.errors();
         if (error === undefined) continue;
         counts.failed += 1;
-        console.log(`failed: ${suite.type === "module" ? suite.relativeModuleId : suite.fullName}${quote(error.message)}`);
+        console.log(
+          `failed: ${suite.type === "module" ? suite.relativeModuleId : suite.fullName}${quote(error.message)}`,
+        );
       }
       for (const test of module.children.allTests()) {
         const { state } = test.result();

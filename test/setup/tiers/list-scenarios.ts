@@ -28,4 +28,3 @@ export async function listScenarios(): Promise<readonly Scenario[]> {
     await vitest.close();
   }
 }
-

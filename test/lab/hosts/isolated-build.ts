@@ -1,0 +1,38 @@
+import { execFile } from "node:child_process";
+import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { promisify } from "node:util";
+
+/**
+ * Runs a build command in mount and PID namespaces of its own. mmdebstrap mounts /proc, /sys and /dev inside the directory that it fills.
+ * This way the machine never sees those mounts, and the build and all its children end when this process does, however it ends.
+ */
+export async function runIsolatedBuild(command: readonly string[], timeoutMs: number): Promise<void> {
+  const namespaces = ["--mount", "--propagation", "private", "--pid", "--fork", "--kill-child", "--mount-proc"];
+  await promisify(execFile)("setpriv", ["--pdeathsig", "KILL", "unshare", ...namespaces, ...command], {
+    maxBuffer: 64 << 20,
+    timeout: timeoutMs,
+    // unshare ignores SIGTERM while it waits for its child.
+    killSignal: "SIGKILL",
+  });
+}
+
+/** Deletes what an interrupted build left. Refuses if anything is mounted in it, because the deletion would continue into that mount. */
+export function removeUnfinishedBuild(directory: string): void {
+  if (!existsSync(directory)) return;
+  const mounts = listMountsUnder(directory);
+  if (mounts.length > 0)
+    throw new Error(
+      `${directory} is an unfinished build with file systems mounted in it. Unmount them and try again: ${mounts.join(", ")}`,
+    );
+  rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+}
+
+// 412 29 0:21 / /srv/my\040checkout/.cache/lab-root-5580632218e6.part/proc ro,relatime shared:12 - proc proc rw
+export function listMountsUnder(directory: string): readonly string[] {
+  const prefix = `${realpathSync(directory)}/`;
+  return readFileSync("/proc/self/mountinfo", "utf8")
+    .split("\n")
+    .map((line) => line.split(" ")[4] ?? "")
+    .map((path) => path.replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCodePoint(parseInt(octal, 8))))
+    .filter((path) => `${path}/`.startsWith(prefix));
+}
