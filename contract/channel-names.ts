@@ -31,6 +31,8 @@ export const requestNames = [
   "hosts:accept-import",
   "discovery:start",
   "discovery:keep",
+  "discovery:again",
+  "discovery:apply",
   "host-key:read",
   "host-key:replace",
   "logins:read",

@@ -10,6 +10,7 @@ import { historyRequestSchema, historySchema } from "./history";
 import { hostKeysSchema, stoppedPasswordSchema } from "./host-keys";
 import { importFormatSchema, importOutcomeSchema, importPreviewSchema } from "./hosts";
 import {
+  addressHostsSchema,
   answerSchema,
   clusterNameSchema,
   discoveredClusterSchema,
@@ -22,6 +23,7 @@ import {
   loginSchema,
   nodeSchema,
   questionSchema,
+  rediscoverySchema,
   serviceAccessSchema,
 } from "./inventory";
 import { logCursorSchema, logsSchema } from "./logs";
@@ -155,9 +157,28 @@ export const requests = {
         discoveryId: z.string().max(64),
         login: loginSchema.strict(),
         service: serviceAccessSchema.strict().optional(),
+        addressHosts: addressHostsSchema.optional(),
       })
       .strict(),
     discoverySchema,
+  ),
+  /** Discovers a saved cluster again, from its hosts and from `logins`. Changes nothing. */
+  "discovery:again": request(
+    z
+      .object({
+        discoveryId: z.string().max(64),
+        clusterId: z.string().max(64),
+        logins: z.array(loginSchema.strict()).max(200).optional(),
+        service: serviceAccessSchema.strict().optional(),
+        addressHosts: addressHostsSchema.optional(),
+      })
+      .strict(),
+    rediscoverySchema,
+  ),
+  /** Saves what `discovery:again` found. `remove` names members that it did not find. Refused during a recovery of the cluster. */
+  "discovery:apply": request(
+    z.object({ discoveryId: z.string().max(64), remove: z.array(z.string().max(255)).max(10_000) }).strict(),
+    nothing,
   ),
   "discovery:keep": request(
     z.object({ name: clusterNameSchema, cluster: discoveredClusterSchema }).strict(),

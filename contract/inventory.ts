@@ -55,7 +55,12 @@ export const memberSchema = z.object({
 });
 export type Member = z.infer<typeof memberSchema>;
 
-export const nodeSchema = z.object({ node: nameSchema, login: loginSchema });
+export const nodeSchema = z.object({
+  node: nameSchema,
+  login: loginSchema,
+  /** Addresses that members report for this host and that the operator assigned to it. */
+  addresses: z.array(z.string()).optional(),
+});
 export type Node = z.infer<typeof nodeSchema>;
 
 /** What a cluster is for; production is marked so that nobody mistakes it. */
@@ -101,14 +106,40 @@ export const discoveredClusterSchema = z.object({
 });
 export type DiscoveredCluster = z.infer<typeof discoveredClusterSchema>;
 
+/** An address that a member reports, at which SSH failed, and that no known host has. */
+export const unresolvedAddressSchema = z.object({ address: z.string(), reportedBy: z.string() });
+export type UnresolvedAddress = z.infer<typeof unresolvedAddressSchema>;
+
+/** The operator's answers: by reported address, the SSH host that has it. */
+export const addressHostsSchema = z.record(z.string().min(1).max(255), loginSchema.shape.host);
+export type AddressHosts = z.infer<typeof addressHostsSchema>;
+
 export const discoverySchema = z.object({
   discoveryId: z.string(),
   clusters: z.array(discoveredClusterSchema),
   problems: z.array(sentenceSchema),
   /** What a person should see of it though nothing is wrong: the certificates that were seen for the first time. */
   notes: z.array(sentenceSchema),
+  /** Every host that discovery tried to log in to. */
+  tried: z.array(z.object({ node: z.string(), isReached: z.boolean() })),
+  unresolved: z.array(unresolvedAddressSchema),
+  /** If no cluster was found: what was looked for, and what runs on the host. */
+  survey: z.array(sentenceSchema),
 });
 export type Discovery = z.infer<typeof discoverySchema>;
+
+/** What discovering a saved cluster again would do to one member. A member that is `not-found` stays unless the operator removes it. */
+export const memberChangeSchema = z.object({
+  member: z.string(),
+  kind: z.enum(["added", "updated", "unchanged", "not-found"]),
+  settings: z.array(z.object({ name: z.string(), before: z.string().nullable(), after: z.string().nullable() })),
+});
+export type MemberChange = z.infer<typeof memberChangeSchema>;
+
+export const rediscoverySchema = discoverySchema
+  .omit({ clusters: true })
+  .extend({ changes: z.array(memberChangeSchema) });
+export type Rediscovery = z.infer<typeof rediscoverySchema>;
 
 /** Something only the person at the desktop can answer, raised while a connection is being made. */
 export const questionSchema = z.discriminatedUnion("kind", [
@@ -186,5 +217,7 @@ export const engineDescriptionSchema = z.object({
   /** Message codes: `<engine>/title`, `<engine>/word.member`. */
   findings: z.array(findingCodeSchema),
   recoveries: z.array(z.string()),
+  /** The findings that mean "the engine reports a member that Evenkeel does not monitor". */
+  unmonitoredFindings: z.array(findingCodeSchema).optional(),
 });
 export type EngineDescription = z.infer<typeof engineDescriptionSchema>;

@@ -12,6 +12,7 @@ import { noKeyStorage } from "../store/secrets";
 import { certificates, settings, type ClusterCommand } from "./cluster-commands";
 import { commands } from "./commands";
 import { ask, clusterNamed, notUnderstood, Stop, type CommandParts, type Context } from "./context";
+import { discoverAgain } from "./discover-command";
 import { add, importHosts, logins } from "./host-commands";
 import { check, list, mayStop, report } from "./look-commands";
 import { answerQuestion } from "./questions";
@@ -44,6 +45,10 @@ const options = {
   "service-user": { type: "string", default: "" },
   "client-cert": { type: "string", default: "" },
   "client-key": { type: "string", default: "" },
+  "host-for": { type: "string", multiple: true },
+  add: { type: "string", multiple: true },
+  remove: { type: "string", multiple: true },
+  "dry-run": { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
   version: { type: "boolean", default: false },
 } as const;
@@ -103,12 +108,19 @@ export async function runCommand(argv: readonly string[], given: CommandParts): 
   try {
     const damages = await ask(context, "damage:read", undefined);
     for (const damage of damages) parts.err(tell(damage.sentence));
+    const { values } = parsed;
+    const service = { user: values["service-user"], certFile: values["client-cert"], keyFile: values["client-key"] };
     switch (command) {
       case "add":
-        return await add(context, subject, parsed.values.name, parsed.values.transport ?? "auto", {
-          user: parsed.values["service-user"],
-          certFile: parsed.values["client-cert"],
-          keyFile: parsed.values["client-key"],
+        return await add(context, subject, values.name, values.transport ?? "auto", service, values);
+      case "discover":
+        return await discoverAgain(context, subject, {
+          add: values.add ?? [],
+          remove: values.remove ?? [],
+          hostFor: values["host-for"] ?? [],
+          user: values.user,
+          service,
+          isDryRun: values["dry-run"],
         });
       case "settings":
       case "automatic":

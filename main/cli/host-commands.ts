@@ -11,6 +11,7 @@ import { sentence } from "../../contract/sentence";
 import { visible } from "../../contract/visible";
 import { ask, clusterNamed, notUnderstood, Stop, type Context } from "./context";
 import { differenceLines } from "./difference-lines";
+import { parseHostFor, printHostsTried, printProblems } from "./discover-command";
 
 /** As they are typed. */
 const transports: Readonly<Record<string, Transport>> = { auto: "auto", builtin: "built-in", system: "system" };
@@ -21,13 +22,27 @@ export async function add(
   name: string | undefined,
   transportName: string,
   service: ServiceAccess,
+  given: { readonly user?: string; readonly port?: string; readonly "host-for"?: readonly string[] },
 ): Promise<number> {
   const { parts, tell } = context;
   if (host === undefined) return notUnderstood(context.parts, context.tell);
   const transport = transportNamed(context, transportName);
-  const login: Login = { host, ...(transport !== "auto" && { transport }) };
-  const found = await ask(context, "discovery:start", { discoveryId: randomUUID(), login, service });
-  for (const line of [...found.notes, ...found.problems]) parts.err(tell(line));
+  const { user, port } = given;
+  if (port && !isPort(port)) {
+    parts.err(tell(sentence("cli/port-unknown", { port })));
+    return 3;
+  }
+  const login: Login = {
+    host,
+    ...(user && { user }),
+    ...(port && { port: Number(port) }),
+    ...(transport !== "auto" && { transport }),
+  };
+  const addressHosts = parseHostFor(context, given["host-for"] ?? []);
+  const discoveryId = randomUUID();
+  printHostsTried(context, discoveryId);
+  const found = await ask(context, "discovery:start", { discoveryId, login, service, addressHosts });
+  printProblems(context, found);
   if (found.clusters.length === 0) {
     // Where something was found and could not be read, what is missing is the answer.
     const why = found.problems[0] ?? sentence("discover/nothing", { node: host });

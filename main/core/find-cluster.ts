@@ -1,9 +1,11 @@
 import type { KnownCertificate } from "../../contract/certificates";
 import type { Gives, Takes } from "../../contract/channels";
-import type { KnownHost, Login } from "../../contract/inventory";
+import type { AddressHosts, Discovery, KnownHost, Login, Node, ServiceAccess } from "../../contract/inventory";
 import { sentence, type Sentence } from "../../contract/sentence";
 import { discover } from "../discover/discover";
 import { listProcesses } from "../discover/processes";
+import { surveyHost } from "../discover/survey";
+import type { AnyEngine } from "../engine/engine";
 import { engines } from "../engine/registry";
 import { reasonOf } from "../probe/run-probes";
 import { knownHost, listHosts, resolveLogin } from "../ssh/config/resolve-login";
@@ -23,30 +25,75 @@ export function knownHosts(parts: HandlerParts, config: SshConfig): readonly Kno
   return [...imported, ...listHosts(config).filter(({ alias }) => !names.has(alias))];
 }
 
+interface DiscoveryRequest {
+  readonly discoveryId: string;
+  readonly engines: readonly AnyEngine[];
+  /** The first host. Its login is the template for hosts that have none of their own. */
+  readonly login: Login;
+  readonly saved: readonly Node[];
+  readonly added: readonly Login[];
+  readonly service: ServiceAccess;
+  readonly addressHosts: AddressHosts;
+}
+
 /** Looks for the clusters behind one host. */
 export async function findCluster(
   parts: HandlerParts,
-  { discoveryId, login, service = { user: "", certFile: "", keyFile: "" } }: Takes<"discovery:start">,
+  { service = { user: "", certFile: "", keyFile: "" }, addressHosts = {}, ...given }: Takes<"discovery:start">,
 ): Promise<Gives<"discovery:start">> {
+  refuseOtherLogin(keptLogins(parts.inventory.read()).get(given.login.host), given.login);
+  const request = { ...given, service, addressHosts, engines, saved: [], added: [] };
+  const { added: _added, ...found } = await runDiscovery(parts, request);
+  const first = found.tried.find(({ isReached }) => isReached);
+  if (found.clusters.length > 0 || first === undefined) return found;
+  const titles = engines.map(({ id, messages }) => messages.en[`${id}/title`] ?? id);
+  const lookedFor = sentence("discover/looked-for", { engines: titles.join(", "), processes: processNames.join(", ") });
+  const seen = await surveyHost(parts.access.node(first.node)).catch((error: unknown) => reasonOf(error, first.node));
+  return { ...found, survey: [lookedFor, seen] };
+}
+
+/** `added` in the result holds the node names of the request's added logins. */
+export async function runDiscovery(
+  parts: HandlerParts,
+  { discoveryId, login: seed, saved, service, addressHosts, ...request }: DiscoveryRequest,
+): Promise<Discovery & { readonly added: readonly string[] }> {
   const startedAt = parts.clock.nowMs();
   const config = await parts.config();
-  const hosts = knownHosts(parts, config);
   // Read at each host: a login that is changed while a cluster is looked for must not be set back.
   const kept = (node: string): Login | undefined => keptLogins(parts.inventory.read()).get(node);
-  refuseOtherLogin(kept(login.host), login);
+  const resolve = (node: string, login: Login): KnownHost =>
+    knownHost(config, node, withImported(parts.hosts.read(), login));
+  // The cluster's own names come first, so that a saved host is not found again under another alias.
+  const hosts = [
+    ...saved.map(({ node, login }) => resolve(node, login)),
+    ...knownHosts(parts, config),
+    ...[...keptLogins(parts.inventory.read())].map(([node, login]) => resolve(node, login)),
+  ].filter((host, at, all) => all.findIndex(({ alias }) => alias === host.alias) === at);
+  const aliasOf = (name: string): string | null =>
+    (hosts.find(({ alias }) => alias === name) ?? hosts.find(({ hostName }) => hostName === name))?.alias ?? null;
+  const added = request.added.map((login): Node => {
+    const node = aliasOf(login.host) ?? login.host;
+    return { node, login: { ...login, host: node } };
+  });
+  const releases: (() => void)[] = [];
   const found = await discover(
     {
-      engines,
+      engines: request.engines,
       reach: async (node) => {
         const login = withImported(parts.hosts.read(), kept(node.node) ?? node.login);
+        releases.push(parts.questions.hold(node.node));
         parts.walks.set(node.node, discoveryId);
         parts.access.know(node.node, login);
+        // The operator may have fixed what made the last attempt fail.
+        parts.access.retryNow([node.node]);
         return Promise.resolve({
           access: parts.access.node(node.node),
           address: resolveLogin(config, login).hostName,
         });
       },
-      aliasOf: (name) => hosts.find(({ alias, hostName }) => alias === name || hostName === name)?.alias ?? null,
+      aliasOf,
+      knownHosts: hosts.filter(({ problem }) => problem === undefined),
+      addressHosts,
       asks: (access, address, { addresses }) => ({
         address,
         addresses,
@@ -59,9 +106,11 @@ export async function findCluster(
       progress: (line) => parts.announce("discovery:progress", { discoveryId, line }),
     },
     discoveryId,
-    login,
-  );
-  return { ...found, notes: parts.certificates.since(startedAt).map(firstSeen) };
+    seed,
+    [...saved, ...added.filter(({ node }) => !saved.some((one) => one.node === node))],
+  ).finally(() => releases.forEach((release) => release()));
+  const notes = parts.certificates.since(startedAt).map(firstSeen);
+  return { ...found, notes, survey: [], added: added.map(({ node }) => node) };
 }
 
 function firstSeen({ node, service, certificate }: KnownCertificate): Sentence {

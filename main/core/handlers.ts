@@ -14,7 +14,7 @@ import { brokenLines, listHosts } from "../ssh/config/resolve-login";
 import { refused } from "../ssh/config/ssh-config";
 import { writeWhole } from "../store/durable-file";
 import { RequestError, type Handlers } from "./answer";
-import { createClusterDesk } from "./cluster-desk";
+import { createClusterDesk, type ClusterDeskParts } from "./cluster-desk";
 import { fleetAt, knownAt } from "./known-at";
 import { diagnostics } from "./diagnostics";
 import { exportReport } from "./export-report";
@@ -23,6 +23,7 @@ import { withMute } from "./mutes";
 import { createMaintenanceDesk } from "./maintenance";
 import { changeLogins, keptLogins, loginChanges } from "./logins";
 import { findCluster, knownHosts } from "./find-cluster";
+import { createRediscoveryHandlers } from "./rediscover";
 import { followFleet } from "./fleet";
 import type { HandlerParts } from "./handler-parts";
 
@@ -77,7 +78,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     if (changes.length > 0)
       parts.log.append({ at: parts.clock.nowMs(), operator: parts.operator, cluster, subject, changes });
   };
-  const desk = createClusterDesk({
+  const editing: ClusterDeskParts = {
     ...parts,
     clusterOf,
     note,
@@ -89,10 +90,11 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
       if (parts.core.watch) parts.monitor.refreshSoon(cluster.clusterId);
       tellFleet();
     },
-  });
+  };
 
   const requests: Handlers = {
-    ...desk,
+    ...createClusterDesk(editing),
+    ...createRediscoveryHandlers(parts, editing),
     ...createMaintenanceDesk({
       ...parts,
       document: parts.maintenance,
@@ -210,7 +212,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     "discovery:keep": async ({ name, cluster }) => {
       const { engine, members } = cluster;
       const logins = keptLogins(parts.inventory.read());
-      const nodes = cluster.nodes.map(({ node, login }) => ({ node, login: logins.get(node) ?? login }));
+      const nodes = cluster.nodes.map((one) => ({ ...one, login: logins.get(one.node) ?? one.login }));
       const added: Cluster = { clusterId: randomUUID(), name, engine, nodes, members, addedAt: parts.clock.nowMs() };
       await parts.inventory.update((now) => {
         if (now.some((one) => one.name === name))
@@ -297,5 +299,8 @@ function offsetOf(assessment: Assessment | null, node: string): number | null {
 }
 
 function describe(engine: (typeof engines)[number]): EngineDescription {
-  return { engine: engine.id, findings: [...engine.findings], recoveries: [...engine.recoveries] };
+  const unmonitoredFindings = engine.open(({ health }) =>
+    health.filter(({ findsUnmonitored }) => findsUnmonitored).map(({ code }) => code),
+  );
+  return { engine: engine.id, findings: [...engine.findings], recoveries: [...engine.recoveries], unmonitoredFindings };
 }

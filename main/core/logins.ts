@@ -37,7 +37,8 @@ export async function changeLogins(
     refuseWhileRecovering();
     return clusters.map((one) => ({
       ...one,
-      nodes: one.nodes.map(({ node, login }) => ({
+      nodes: one.nodes.map(({ node, login, ...rest }) => ({
+        ...rest,
         node,
         login: nodes.includes(node) ? changedLogin(login, change) : login,
       })),

@@ -37,6 +37,7 @@ export function createPasswords(
   realmOf: (node: string, target: string) => string,
 ): Passwords {
   const accounts = new Map<string, Account>();
+  const waitEndedAt = new Map<string, number>();
 
   function accountOf(node: string, { service, user, target }: ServiceLogin): Account {
     const key = JSON.stringify([service, user, realmOf(node, targetName(target))]);
@@ -115,6 +116,7 @@ export function createPasswords(
       let done: () => void = () => undefined;
       account.last = new Promise((resolve) => (done = resolve));
       await before;
+      waitEndedAt.set(node, performance.now());
       const now = knownAt(account, place);
       if (isProven(now)) done();
       if (now !== null) return tryOf(account, place, now, done);
@@ -124,8 +126,11 @@ export function createPasswords(
       } catch (error) {
         done();
         throw error;
+      } finally {
+        waitEndedAt.set(node, performance.now());
       }
     },
+    lastWaitEndedAt: (node) => waitEndedAt.get(node),
     askAgain: () => {
       for (const account of accounts.values()) {
         account.refusals = 0;

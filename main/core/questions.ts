@@ -6,6 +6,8 @@ export interface Questions extends Prompter {
   open(): readonly Question[];
   /** True when such a question was waiting; a question is answered once. */
   answer(questionId: string, answer: Answer): boolean;
+  /** Until the returned function is called, prompts for this host do not expire: the operator started the work and is answering. */
+  hold(node: string): () => void;
   /** Answers every open question with `refuse`. */
   close(): void;
 }
@@ -23,6 +25,7 @@ export function createQuestions(parts: {
   readonly waitMs: number;
 }): Questions {
   const waiting = new Map<string, Waiting>();
+  const holds = new Set<{ readonly node: string }>();
 
   function settle(questionId: string, answer: Answer): boolean {
     const entry = waiting.get(questionId);
@@ -37,7 +40,12 @@ export function createQuestions(parts: {
     ask: (asked, signal) =>
       new Promise<Answer>((resolve) => {
         const question = { ...asked, questionId: parts.newId() };
-        const timer = setTimeout(() => settle(question.questionId, { kind: "refuse" }), parts.waitMs);
+        const expire = (): void => {
+          if (parts.waitMs > 0 && [...holds].some(({ node }) => node === question.node))
+            timer = setTimeout(expire, parts.waitMs);
+          else settle(question.questionId, { kind: "refuse" });
+        };
+        let timer = setTimeout(expire, parts.waitMs);
         const withdraw = (): void => void settle(question.questionId, { kind: "refuse" });
         signal?.addEventListener("abort", withdraw, { once: true });
         waiting.set(question.questionId, {
@@ -53,6 +61,11 @@ export function createQuestions(parts: {
       }),
     open: () => [...waiting.values()].map((entry) => entry.question),
     answer: settle,
+    hold: (node) => {
+      const hold = { node };
+      holds.add(hold);
+      return () => void holds.delete(hold);
+    },
     close: () => [...waiting.keys()].forEach((questionId) => settle(questionId, { kind: "refuse" })),
   };
 }

@@ -1,208 +1,140 @@
-import type { DiscoveredCluster, Discovery, Login, Node } from "../../contract/inventory";
+import type { Discovery, Login, Node } from "../../contract/inventory";
 import { sentence, type Sentence } from "../../contract/sentence";
-import type { AnyEngine, DiscoveryAsk, Discovered } from "../engine/engine";
-import type { NodeAccess } from "../ssh/access";
-import { lookAtHost, type Host } from "./host";
+import { groupClusters } from "./group";
+import { resolveNames } from "./host";
+import { hasAddress, matchKnownHosts } from "./match-address";
+import {
+  chooseTarget,
+  connect,
+  createWalk,
+  findSearchedHost,
+  searchHost,
+  type Connected,
+  type DiscoverParts,
+  type Peer,
+  type Target,
+  type Walk,
+} from "./walk";
 
-export interface DiscoverParts {
-  readonly engines: readonly AnyEngine[];
-  /** Makes a login usable under a name; the same name again gives the same access. */
-  readonly reach: (node: Node) => Promise<{ readonly access: NodeAccess; readonly address: string }>;
-  /** The user's own name for a host, by its alias or its HostName; null where ssh_config does not know it. */
-  readonly aliasOf: (name: string) => string | null;
-  readonly asks: (access: NodeAccess, address: string, host: Host) => DiscoveryAsk;
-  readonly reasonOf: (error: unknown, node: string) => Sentence;
-  readonly progress: (line: Sentence) => void;
+export type { DiscoverParts };
+
+/** A longer walk is more likely a loop of names than a cluster. */
+const maxReportedHosts = 200;
+
+/** A reported address at which SSH failed. */
+interface Failure {
+  readonly address: string;
+  readonly peer: Peer;
+  /** The reported names, and what they resolve to on the host that reported them. */
+  readonly names: readonly string[];
+  readonly reason: Sentence;
 }
 
-/** A cluster never spans more hosts than this in one look; a longer walk is more likely a loop of names. */
-const mostHosts = 200;
+export type Found = Omit<Discovery, "notes" | "survey">;
 
-interface Walk {
-  readonly nodes: Map<string, Node>;
-  readonly addresses: Map<string, string>;
-  /** By node; two of them may be one. */
-  readonly hosts: Map<string, Host>;
-  readonly sighted: { readonly engine: string; readonly node: string; readonly seen: Discovered }[];
-  readonly problems: Sentence[];
-}
-
-/** From one host to the clusters it belongs to, asking each host they speak of in turn. */
+/** Finds the clusters of one host, and follows the hosts that their members report. `others` are searched too, with their own logins. */
 export async function discover(
   parts: DiscoverParts,
   discoveryId: string,
   seed: Login,
-): Promise<Omit<Discovery, "notes">> {
-  const walk: Walk = { nodes: new Map(), addresses: new Map(), hosts: new Map(), sighted: [], problems: [] };
-  const queue: Login[] = [{ ...seed, host: parts.aliasOf(seed.host) ?? seed.host }];
-  while (queue.length > 0 && walk.nodes.size < mostHosts) {
-    // Several engines and members may speak of the same host; it is asked once.
-    const named = new Map(queue.splice(0).map((login) => [login.host, login]));
-    const round = [...named.values()].filter((login) => isNew(walk, login.host));
-    for (const login of round) walk.nodes.set(login.host, { node: login.host, login });
-    const found = await Promise.all(round.map((login) => visit(parts, walk, login)));
-    const peers = found.flat().filter((names) => !names.some((name) => isKnownAddress(walk, name)));
-    queue.push(...peers.map((names) => nextLogin(parts, seed, names)));
-  }
-  return { discoveryId, clusters: group(walk), problems: [...walk.problems, ...missed(parts, seed, walk)] };
-}
-
-/** Hosts that a member names, and that answered without showing one of its kind or a reason: a server that does not run is not found. */
-function missed(parts: DiscoverParts, seed: Login, { sighted, hosts, addresses }: Walk): readonly Sentence[] {
-  const named = sighted
-    .filter(({ seen }) => seen.members.length > 0)
-    .flatMap(({ engine, node, seen }) => seen.peers.map(({ names }) => ({ engine, by: node, names })));
-  const isOf = (node: string, names: readonly string[]): boolean =>
-    nextLogin(parts, seed, names).host === node ||
-    names.some((name) => addresses.get(node) === name || hosts.get(node)?.addresses.includes(name));
-  return sighted
-    .filter(({ seen }) => seen.members.length + seen.problems.length === 0)
-    .flatMap(({ engine, node }) => {
-      const by = named.find((one) => one.engine === engine && isOf(node, one.names))?.by;
-      return by === undefined ? [] : [sentence("discover/none-there", { node, by })];
-    });
-}
-
-function isNew(walk: Walk, host: string): boolean {
-  return !walk.nodes.has(host) && ![...walk.addresses.values()].includes(host);
-}
-
-/** Another address of a host that was looked at, such as the one its replicas use, where perhaps no SSH server listens. */
-function isKnownAddress({ hosts }: Walk, name: string): boolean {
-  return [...hosts.values()].some(({ addresses }) => addresses.includes(name));
-}
-
-/** Asks one host; gives the names of the hosts it speaks of. */
-async function visit(parts: DiscoverParts, walk: Walk, login: Login): Promise<readonly (readonly string[])[]> {
-  const node = { node: login.host, login };
-  parts.progress(sentence("discover/asking", { node: login.host }));
-  try {
-    const { access, address } = await parts.reach(node);
-    walk.addresses.set(login.host, address);
-    await access.ready();
-    const host = await lookAtHost(access);
-    walk.hosts.set(login.host, host);
-    const seen = await Promise.all(
-      parts.engines.map(async (engine) => ({
-        engine: engine.id,
-        seen: await engine.discovery?.look(access, parts.asks(access, address, host)),
-      })),
+  others: readonly Node[] = [],
+): Promise<Found> {
+  const walk = createWalk();
+  const failures: Failure[] = [];
+  const checked: Connected[] = [];
+  const first = parts.aliasOf(seed.host) ?? seed.host;
+  const listOpen = (): readonly Failure[] =>
+    failures.filter(
+      ({ names }) =>
+        findSearchedHost(walk, names) === undefined &&
+        ![...walk.connections.values()].some((one) => hasAddress(one, names)),
     );
-    const whole = seen.flatMap((one) => (one.seen === undefined ? [] : [{ ...one, node: login.host, seen: one.seen }]));
-    walk.sighted.push(...whole);
-    walk.problems.push(...whole.flatMap((one) => one.seen.problems));
-    const memberCount = whole.reduce((sum, one) => sum + one.seen.members.length, 0);
-    parts.progress(sentence("discover/found", { node: login.host, memberCount }));
-    return whole.flatMap((one) => one.seen.peers.map((peer) => peer.names));
-  } catch (error) {
-    const reason = parts.reasonOf(error, login.host);
-    walk.nodes.delete(login.host);
-    walk.problems.push(reason);
-    parts.progress(reason);
+  const isSeedAmongOthers = others.some(({ login }) => login.host === seed.host);
+  let round: readonly Target[] = [
+    ...(isSeedAmongOthers ? [] : [{ node: { node: first, login: { ...seed, host: first } } }]),
+    ...others.map((node) => ({ node })),
+  ];
+  while (walk.tried.size < maxReportedHosts + others.length) {
+    let searches = round.map((target) => visit(parts, walk, target, failures));
+    if (round.length === 0) {
+      const wanted = listOpen().map(({ names }) => names);
+      const matched = await matchKnownHosts(parts, walk, seed, wanted, checked);
+      if (matched.length === 0) break;
+      searches = matched.map((connected) => searchHost(parts, walk, connected));
+    }
+    const targets = (await Promise.all(searches))
+      .flat()
+      .filter(({ names }) => names.length > 0 && findSearchedHost(walk, names) === undefined)
+      .map((peer) => ({ ...chooseTarget(parts, seed, peer.names), peer }))
+      .filter(({ node }) => !walk.nodes.has(node.node) && walk.tried.get(node.node) !== false);
+    // Several engines and members may report the same host.
+    round = [...new Map(targets.map((target) => [target.node.node, target])).values()];
+  }
+  const open = listOpen();
+  const problems = [
+    ...walk.problems,
+    ...open.flatMap(({ reason, address, peer }) => [
+      reason,
+      ...(isAboutAddress(reason) ? [sentence("discover/address-unresolved", { address, by: peer.by })] : []),
+    ]),
+    ...listMissingServers(parts, seed, walk),
+    ...(round.length > 0 ? [sentence("discover/too-many-hosts", { count: maxReportedHosts })] : []),
+  ];
+  return {
+    discoveryId,
+    clusters: groupClusters(walk),
+    problems: [...new Map(problems.map((problem) => [JSON.stringify(problem), problem])).values()],
+    tried: [...walk.tried].map(([node, isReached]) => ({ node, isReached })),
+    unresolved: open.map(({ address, peer }) => ({ address, reportedBy: peer.by })),
+  };
+}
+
+/** No SSH server answered. After any other failure the SSH error itself says what to do. */
+function isAboutAddress({ code }: Sentence): boolean {
+  return /^ssh\/(?:unresolvable|unreachable|connection-refused|not-ssh|silent|deadline|dial-refused)$/.test(code);
+}
+
+async function visit(parts: DiscoverParts, walk: Walk, target: Target, failures: Failure[]): Promise<readonly Peer[]> {
+  const { peer } = target;
+  const { node } = target.node;
+  parts.progress(
+    peer === undefined
+      ? sentence("discover/asking", { node })
+      : sentence("discover/asking-reported", { node, by: peer.by }),
+  );
+  const result = await connect(parts, walk, target);
+  if (!("code" in result)) return searchHost(parts, walk, result);
+  parts.progress(result);
+  // A host from the operator's own list is the right host, so there is nothing to match.
+  if (peer === undefined || parts.aliasOf(node) !== null) {
+    walk.problems.push(result);
     return [];
   }
-}
-
-/** The user's own entry for the host wins; otherwise the host is tried with the login of the seed. A transport is chosen for the whole cluster. */
-function nextLogin(parts: DiscoverParts, seed: Login, names: readonly string[]): Login {
-  const alias = names.map(parts.aliasOf).find((found) => found !== null);
-  if (alias != null) return { host: alias, ...(seed.transport && { transport: seed.transport }) };
-  return { ...seed, host: names[names.length - 1] ?? seed.host };
-}
-
-function group(walk: Walk): DiscoveredCluster[] {
-  return together(walk).flatMap((sightings) => clusterOf(walk, sightings) ?? []);
-}
-
-type SightedMember = Discovered["members"][number] & { readonly engine: string };
-
-/** First by what members and those that list them tell, then among those that nobody lists by what they are configured with. */
-function together(walk: Walk): readonly (readonly SightedMember[])[] {
-  const all = walk.sighted.flatMap(({ engine, seen }) => seen.members.map((member) => ({ ...member, engine })));
-  const byKey = joinedBy(
-    all.map((one) => [one]),
-    ({ clusterKeys }) => clusterKeys,
-  );
-  const isUnlisted = (group: readonly SightedMember[]): boolean =>
-    group.every(({ configured }) => configured !== undefined);
-  const listed = byKey.filter((group) => !isUnlisted(group));
-  const byPlace = joinedBy(byKey.filter(isUnlisted), ({ configured }) => configured?.places ?? []);
-  const byName = joinedBy(byPlace, (one) => {
-    const { configured } = one;
-    if (configured === undefined || isNameInDoubt(one, listed, byPlace)) return [];
-    return [configured.name];
+  const reporter = walk.connections.get(peer.by)?.access;
+  const resolved = await (reporter && resolveNames(reporter, peer.names))?.catch((error: unknown) => {
+    parts.progress(parts.reasonOf(error, peer.by));
+    return [];
   });
-  return [...listed, ...byName]
-    .map((group) => all.filter((one) => group.includes(one)))
-    .sort(([one], [other]) => (one && other ? all.indexOf(one) - all.indexOf(other) : 0));
+  const address = peer.names.find((name) => parts.addressHosts?.[name] === node) ?? node;
+  failures.push({ address, peer, names: [...(resolved ?? []), ...peer.names], reason: result });
+  return [];
 }
 
-/** A cluster of that name answers and does not list this one, or two tell different places under the same name. */
-function isNameInDoubt(
-  { engine, clusterName, configured }: SightedMember,
-  listed: readonly (readonly SightedMember[])[],
-  byPlace: readonly (readonly SightedMember[])[],
-): boolean {
-  const placed = byPlace.filter((group) =>
-    group.some(
-      (other) =>
-        other.engine === engine &&
-        other.configured !== undefined &&
-        other.configured.name === configured?.name &&
-        other.configured.places.length > 0,
-    ),
-  );
-  const isAnswering = listed.flat().some((other) => other.engine === engine && other.clusterName === clusterName);
-  return isAnswering || placed.length > 1;
-}
-
-/** Groups that share a key of one of their members, be it through others that come later. */
-function joinedBy(
-  groups: readonly (readonly SightedMember[])[],
-  keysOf: (member: SightedMember) => readonly string[],
-): readonly (readonly SightedMember[])[] {
-  const keysIn = (group: readonly SightedMember[]): readonly string[] =>
-    group.flatMap((member) => keysOf(member).map((key) => `${member.engine} ${key}`));
-  return groups.reduce<readonly (readonly SightedMember[])[]>((joined, group) => {
-    const keys = new Set(keysIn(group));
-    const same = joined.filter((other) => keysIn(other).some((key) => keys.has(key)));
-    return [...joined.filter((other) => !same.includes(other)), [...same.flat(), ...group]];
-  }, []);
-}
-
-function isSameHost({ hosts }: Walk, one: string, other: string): boolean {
-  const identity = hosts.get(one)?.identity ?? null;
-  return one === other || (identity !== null && identity === hosts.get(other)?.identity);
-}
-
-function clusterOf(walk: Walk, sightings: readonly SightedMember[]): DiscoveredCluster | null {
-  const nodes = new Map<string, Node>();
-  const members: DiscoveredCluster["members"][number][] = [];
-  for (const { member, part } of sightings) {
-    // A host may have been reached at two addresses, and what runs there is the same.
-    const isTwin = members.some(
-      (other) =>
-        isSameHost(walk, other.node, member.node) &&
-        other.settings.dataDirectory === member.settings.dataDirectory &&
-        other.settings.port === member.settings.port,
+/** Reported hosts on which the engine found neither a server nor a problem: a stopped server is not found. */
+function listMissingServers(parts: DiscoverParts, seed: Login, walk: Walk): readonly Sentence[] {
+  const reported = walk.sighted
+    .filter(({ seen }) => seen.members.length > 0)
+    .flatMap(({ engine, node, seen }) =>
+      seen.peers.map(({ names }) => ({
+        engine,
+        by: node,
+        host: findSearchedHost(walk, names) ?? chooseTarget(parts, seed, names).node.node,
+      })),
     );
-    const isSecond = members.some((other) => other.node === member.node);
-    const apart = part ?? (isSecond ? String(member.settings.port ?? "") : "");
-    const node = walk.nodes.get(member.node);
-    if (isTwin || node === undefined) continue;
-    nodes.set(node.node, node);
-    members.push({
-      ...member,
-      member: apart === "" ? member.node : `${member.node}:${apart}`,
+  return walk.sighted
+    .filter(({ seen }) => seen.members.length + seen.problems.length === 0)
+    .flatMap(({ engine, node }) => {
+      const by = reported.find((one) => one.engine === engine && one.host === node)?.by;
+      return by === undefined ? [] : [sentence("discover/none-there", { node, by })];
     });
-  }
-  const [first] = sightings;
-  if (first === undefined || members.length === 0) return null;
-  return {
-    engine: first.engine,
-    suggestedName: first.clusterName,
-    nodes: [...nodes.values()].sort((one, other) => one.node.localeCompare(other.node)),
-    members: members.sort((one, other) => one.member.localeCompare(other.member)),
-    problems: [],
-  };
 }

@@ -1,7 +1,8 @@
-import { Button, Modal, Tabs } from "@mantine/core";
+import { Button, Modal, Stack, Tabs } from "@mantine/core";
 import { IconSettings } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import { useWords } from "../i18n/words";
+import { DiscoveryActions } from "../views/discover-again";
 import { CertificateList } from "./certificate-list";
 import { MemberSettingsForm } from "./member-settings-form";
 import { NameAndEnd } from "./name-and-end";
@@ -44,7 +45,10 @@ export function ClusterSettings({ clusterId, engine, name }: Props): ReactElemen
             ))}
           </Tabs.List>
           <Tabs.Panel value="members">
-            <MemberSettingsForm clusterId={clusterId} engine={engine} />
+            <Stack>
+              <DiscoveryActions clusterId={clusterId} onSaved={() => setOpen(false)} />
+              <MemberSettingsForm clusterId={clusterId} engine={engine} />
+            </Stack>
           </Tabs.Panel>
           <Tabs.Panel value="certificates">
             <CertificateList clusterId={clusterId} name={name} />

@@ -2,6 +2,7 @@ import type { Duplex } from "node:stream";
 import type { NodeAccess } from "../../ssh/access";
 import type { CqlCall, CqlLogin } from "../probe";
 import { WireError } from "../wire-error";
+import { startCallTimer } from "./call-timer";
 import { contain, listen } from "./contain";
 import {
   createFrameReader,
@@ -62,7 +63,7 @@ export function createCqlWire(passwords: PasswordSource): CqlWire {
 
   return {
     call: async (access, { login, statement }, deadlineMs, maxBytes) => {
-      const startedAt = performance.now();
+      const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
       const about = aboutOf(access, login);
       const session = await sessionOf(access, login, deadlineMs);
       if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "it had just ended" });
@@ -70,7 +71,7 @@ export function createCqlWire(passwords: PasswordSource): CqlWire {
       let readBytes = 0;
       let page: Buffer | null = null;
       do {
-        const leftMs = deadlineMs - (performance.now() - startedAt);
+        const leftMs = remainingMs();
         const answer = answered(await session.send(opcodes.query, queryBody(statement, page), leftMs), about);
         readBytes += answer.length;
         if (readBytes > maxBytes) throw new WireError("too-large", { ...about, maxBytes });

@@ -3,6 +3,7 @@ import type { NodeAccess } from "../../ssh/access";
 import { errorOf, type RedisReply } from "../parse/redis-reply";
 import type { RedisCall, RedisLogin } from "../probe";
 import { WireError } from "../wire-error";
+import { startCallTimer } from "./call-timer";
 import { contain, listen } from "./contain";
 import { withDeadline } from "./deadline";
 import { createReplyReader } from "./redis-reply-reader";
@@ -56,13 +57,13 @@ export function createRedisWire(passwords: PasswordSource): RedisWire {
 
   return {
     call: async (access, { login, command, endsSession }, deadlineMs, maxBytes, mayLeave) => {
-      const startedAt = performance.now();
+      const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
       const about = aboutOf(access, login);
       const session = await (endsSession === true
         ? openSession(access, login, deadlineMs, passwords, () => undefined)
         : sessionOf(access, login, deadlineMs));
       if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "it had just ended" });
-      const leftMs = deadlineMs - (performance.now() - startedAt);
+      const leftMs = remainingMs();
       mayLeave();
       const sent = withDeadline(session.send(command, maxBytes), leftMs, about, session.silence);
       // Only a reply settles what was sent, and it settles it whatever it says; one that cannot be read is none.

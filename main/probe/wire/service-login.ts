@@ -23,6 +23,8 @@ export interface PasswordTry {
 export interface PasswordSource {
   /** Waits while another server is tried with one that is not yet known to be right. */
   take(node: string, login: ServiceLogin): Promise<PasswordTry>;
+  /** When `take` last stopped waiting on behalf of this node, by `performance.now()`. */
+  lastWaitEndedAt?(node: string): number | undefined;
 }
 
 /** Something that left this side and whose outcome nobody knows. */

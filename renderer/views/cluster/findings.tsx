@@ -13,6 +13,7 @@ import { LevelSign } from "../../parts/level-sign";
 import { At, useBriefAge } from "../../parts/time";
 import type { Wanted } from "../../state/place";
 import { go, useStore } from "../../state/store";
+import { UnmonitoredActions } from "../discover-again";
 import { useLastLag } from "../recovery/last-lag";
 import { useLastTime } from "../recovery/last-time";
 
@@ -62,6 +63,7 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
         <Chain links={chainUnder(finding, assessment.findings)} />
         <Meaning finding={finding} isRemedyShown={isNow && best === undefined} />
+        {isNow && <UnmonitoredActions clusterId={assessment.clusterId} code={finding.code} />}
       </div>
       {shown.length > 0 && (
         <div className="below card acts">
@@ -232,6 +234,7 @@ function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
         <Chain links={chainUnder(finding, findings)} />
         <Meaning finding={finding} isRemedyShown />
+        <UnmonitoredActions clusterId={assessment.clusterId} code={finding.code} />
       </details>
       {wanted !== null && (
         <Button

@@ -1,6 +1,7 @@
 import type { NodeAccess } from "../../../ssh/access";
 import type { KafkaCall, KafkaLogin } from "../../probe";
 import { WireError } from "../../wire-error";
+import { startCallTimer } from "../call-timer";
 import { withDeadline } from "../deadline";
 import { OutcomeUnknown, type PasswordSource } from "../service-login";
 import type { KafkaRequest } from "./codec";
@@ -51,10 +52,10 @@ export function createKafkaWire(passwords: PasswordSource): KafkaWire {
 
   return {
     call: async (access, { login, request, body, wanted, ofEvery }, deadlineMs, maxBytes, mayLeave) => {
-      const startedAt = performance.now();
+      const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
       const about = { service: "Kafka", node: access.node };
       const session = await sessionOf(access, login, handedOn.includes(request), deadlineMs);
-      const leftMs = deadlineMs - (performance.now() - startedAt);
+      const leftMs = remainingMs();
       mayLeave();
       const asked =
         ofEvery !== undefined

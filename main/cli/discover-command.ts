@@ -1,0 +1,80 @@
+import { randomUUID } from "node:crypto";
+import type { AddressHosts, Discovery, DiscoveryProgress, MemberChange, ServiceAccess } from "../../contract/inventory";
+import { sentence } from "../../contract/sentence";
+import { ask, clusterNamed, notUnderstood, Stop, type Context } from "./context";
+
+export interface DiscoverOptions {
+  /** SSH hosts of servers to add. */
+  readonly add: readonly string[];
+  readonly remove: readonly string[];
+  /** `ADDRESS=HOST` */
+  readonly hostFor: readonly string[];
+  /** The SSH user for the added hosts. */
+  readonly user: string | undefined;
+  readonly service: ServiceAccess;
+  readonly isDryRun: boolean;
+}
+
+/** `evenkeel discover CLUSTER`. Exits with 1 if the discovery was incomplete, and with 3 if it found no member. */
+export async function discoverAgain(
+  context: Context,
+  name: string | undefined,
+  options: DiscoverOptions,
+): Promise<number> {
+  const { parts, tell } = context;
+  if (name === undefined) return notUnderstood(parts, tell);
+  const { add, remove, user, service } = options;
+  const discoveryId = randomUUID();
+  const addressHosts = parseHostFor(context, options.hostFor);
+  printHostsTried(context, discoveryId);
+  const found = await ask(context, "discovery:again", {
+    discoveryId,
+    clusterId: await clusterNamed(context, name),
+    logins: add.map((host) => ({ host, ...(user && { user }) })),
+    addressHosts,
+    ...(Object.values(service).some((value) => value !== "") && { service }),
+  });
+  printProblems(context, found);
+  const hasChanges = remove.length > 0 || found.changes.some(({ kind }) => kind === "added" || kind === "updated");
+  if (!options.isDryRun) await ask(context, "discovery:apply", { discoveryId, remove: [...remove] });
+  for (const change of found.changes) printChange(context, change, remove.includes(change.member));
+  const outcome = options.isDryRun ? "discover/dry-run" : hasChanges ? "discover/saved" : "discover/up-to-date";
+  parts.out(tell(sentence(outcome, { name })));
+  if (found.changes.every(({ kind }) => kind === "not-found")) return 3;
+  const isMissing = found.changes.some(({ kind, member }) => kind === "not-found" && !remove.includes(member));
+  return found.problems.length > 0 || isMissing ? 1 : 0;
+}
+
+function printChange({ parts, tell }: Context, { member, kind, settings }: MemberChange, isRemoved: boolean): void {
+  parts.out(tell(sentence(`discover/change.${isRemoved ? "removed" : kind}`, { member })));
+  for (const { name, before, after } of settings) parts.out(`  ${name}: ${before ?? ""} -> ${after ?? ""}`);
+}
+
+/** Parses the values of `--host-for`. Throws Stop for one that is malformed. */
+export function parseHostFor({ parts, tell }: Context, values: readonly string[]): AddressHosts {
+  const pairs = values.map((value) => {
+    const [, address, host] = /^([^=\s]+)=([^=\s]+)$/.exec(value) ?? [];
+    if (address !== undefined && host !== undefined) return [address, host] as const;
+    parts.out(`EVENKEEL UNKNOWN - ${tell(sentence("discover/host-for-invalid", { value }))}`);
+    throw new Stop();
+  });
+  return Object.fromEntries(pairs);
+}
+
+/** Names on standard error each host that the operator did not type, before it is connected to. */
+export function printHostsTried({ core, parts, tell }: Context, discoveryId: string): void {
+  core.onEvent((name, payload) => {
+    if (name !== "discovery:progress") return;
+    const progress = payload as DiscoveryProgress;
+    if (
+      progress.discoveryId === discoveryId &&
+      ["discover/asking-reported", "discover/asking-candidate"].includes(progress.line.code)
+    )
+      parts.err(tell(progress.line));
+  });
+}
+
+export function printProblems({ parts, tell }: Context, found: Omit<Discovery, "clusters">): void {
+  const hints = found.unresolved.map(({ address }) => sentence("discover/host-for-hint", { address }));
+  for (const line of [...found.notes, ...found.problems, ...hints, ...found.survey]) parts.err(tell(line));
+}

@@ -1,0 +1,60 @@
+import type { KnownHost, Login } from "../../contract/inventory";
+import { sentence } from "../../contract/sentence";
+import { chooseTarget, connect, type Connected, type DiscoverParts, type Walk } from "./walk";
+
+type Named = Pick<KnownHost, "alias" | "hostName">;
+
+/** An ssh_config may list a whole company, and each login can raise a prompt. */
+const maxCandidates = 12;
+const loginsAtOnce = 3;
+
+/** Pure. Known hosts that resemble the cluster's: first by a name that differs only in its numbers, then by the same IPv4 /24. */
+export function rankCandidates(known: readonly Named[], cluster: readonly Named[]): readonly string[] {
+  const stem = (name: string): string => (/^[\d.]+$|:/.test(name) ? name : name.replaceAll(/\d+/g, "#"));
+  const subnet = (name: string): string => /^(\d+\.\d+\.\d+)\.\d+$/.exec(name)?.[1] ?? name;
+  const score = (host: Named): number =>
+    2 *
+      Number(
+        cluster.some((one) => stem(one.alias) === stem(host.alias) || stem(one.hostName) === stem(host.hostName)),
+      ) +
+    Number(cluster.some((one) => subnet(one.hostName) === subnet(host.hostName)));
+  return known
+    .filter((host) => score(host) > 0 && !cluster.some(({ alias }) => alias === host.alias))
+    .toSorted((one, other) => score(other) - score(one))
+    .slice(0, maxCandidates)
+    .map(({ alias }) => alias);
+}
+
+export function hasAddress({ host }: Connected, addresses: readonly string[]): boolean {
+  return addresses.some((one) => host.addresses.includes(one) || one === host.name);
+}
+
+/**
+ * Logs in to similar known hosts until each entry of `wanted` belongs to one, and returns those. Only their addresses are read. `checked`
+ * holds the logins of earlier calls.
+ */
+export async function matchKnownHosts(
+  parts: DiscoverParts,
+  walk: Walk,
+  seed: Login,
+  wanted: readonly (readonly string[])[],
+  checked: Connected[],
+): Promise<readonly Connected[]> {
+  const cluster = [...walk.connections].map(([alias, { address }]) => ({ alias, hostName: address }));
+  const candidates = rankCandidates(parts.knownHosts ?? [], cluster).filter((alias) => !walk.tried.has(alias));
+  for (;;) {
+    const missing = wanted.filter((addresses) => !checked.some((one) => hasAddress(one, addresses)));
+    const batch = candidates.splice(0, Math.min(loginsAtOnce, missing.length));
+    if (batch.length === 0) break;
+    const addresses = missing.map((names) => names.at(-1)).join(", ");
+    const logins = batch.map(async (node) => {
+      parts.progress(sentence("discover/asking-candidate", { node, addresses }));
+      const result = await connect(parts, walk, chooseTarget(parts, seed, [node]));
+      // The host may be unrelated to the cluster, so its failure is shown but is no problem of the discovery.
+      if ("code" in result) parts.progress(result);
+      else checked.push(result);
+    });
+    await Promise.all(logins);
+  }
+  return checked.filter((one) => !walk.nodes.has(one.node.node) && wanted.some((names) => hasAddress(one, names)));
+}

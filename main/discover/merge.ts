@@ -1,0 +1,102 @@
+import type { Cluster, DiscoveredCluster, Member, MemberChange, SettingValue } from "../../contract/inventory";
+import { sentence, type Sentence } from "../../contract/sentence";
+import { makeUniqueName } from "./group";
+
+export interface Merged {
+  readonly cluster: Cluster;
+  readonly changes: readonly MemberChange[];
+  readonly problems: readonly Sentence[];
+}
+
+/** Discovery leaves these empty if it was not given them or had no right to read them, which does not make the saved value wrong. */
+const preservedIfEmpty = new Set(["user", "certFile", "keyFile", "caFile", "serverName", "control", "dataDirectory"]);
+
+/**
+ * Pure. Updates a saved cluster from a new discovery. Members keep their names, because history and journal refer to them. Corrected
+ * settings and members that were not found stay as they are.
+ */
+export function mergeDiscovery(saved: Cluster, discovered: readonly DiscoveredCluster[]): Merged {
+  const [best, second] = discovered
+    .filter(({ engine }) => engine === saved.engine)
+    .map((cluster) => ({ cluster, pairs: pairMembers(saved.members, cluster.members) }))
+    .sort((one, other) => other.pairs.size - one.pairs.size);
+  const isSplit = best !== undefined && best.pairs.size > 0 && best.pairs.size === second?.pairs.size;
+  const match = best !== undefined && best.pairs.size > 0 && !isSplit ? best : undefined;
+  const members: Member[] = [];
+  const changes: MemberChange[] = [];
+  for (const before of saved.members) {
+    const found = match?.pairs.get(before);
+    const after = found === undefined ? before : refreshSettings(before, found);
+    const settings = diffSettings(before, after);
+    members.push(after);
+    const kind = found === undefined ? "not-found" : settings.length > 0 ? "updated" : "unchanged";
+    changes.push({ member: before.member, kind, settings });
+  }
+  const paired = new Set(match?.pairs.values());
+  for (const found of match?.cluster.members.filter((one) => !paired.has(one)) ?? []) {
+    const isTaken = members.some(({ member }) => member === found.member);
+    const wanted = isTaken && found.settings.port !== undefined ? `${found.node}:${found.settings.port}` : found.member;
+    const member = makeUniqueName(wanted, members);
+    members.push({ ...found, member });
+    changes.push({ member, kind: "added", settings: [] });
+  }
+  const foundNodes = match?.cluster.nodes ?? [];
+  const nodes = [
+    ...saved.nodes.map((node) => {
+      const addresses = foundNodes.find((one) => one.node === node.node)?.addresses;
+      return { ...node, ...(addresses && { addresses }) };
+    }),
+    ...foundNodes.filter(({ node }) => !saved.nodes.some((one) => one.node === node)),
+  ];
+  const problems = isSplit ? [sentence("discover/split", { name: saved.name })] : [];
+  return { cluster: { ...saved, nodes, members }, changes, problems };
+}
+
+/** By saved member, the discovered one that is the same server. Names do not decide: they depend on which servers were running. */
+function pairMembers(saved: readonly Member[], discovered: readonly Member[]): ReadonlyMap<Member, Member> {
+  const candidates = saved
+    .flatMap((before) => discovered.map((found) => ({ before, found, score: scoreMatch(before, found) })))
+    .filter(({ score }) => score > 0)
+    .sort((one, other) => other.score - one.score);
+  const pairs = new Map<Member, Member>();
+  const taken = new Set<Member>();
+  for (const { before, found } of candidates) {
+    if (pairs.has(before) || taken.has(found)) continue;
+    pairs.set(before, found);
+    taken.add(found);
+  }
+  return pairs;
+}
+
+/** Zero if they cannot be the same server. */
+function scoreMatch(before: Member, found: Member): number {
+  if (before.node !== found.node || before.settings.kind !== found.settings.kind) return 0;
+  const isSame = (name: string): boolean =>
+    (found.settings[name] ?? "") !== "" &&
+    (found.settings[name] === before.settings[name] || found.settings[name] === before.found?.[name]);
+  // Several servers may share a data directory, so a changed port also needs the same unit or command.
+  const isSameServer =
+    isSame("port") ||
+    (isSame("dataDirectory") && isSame("control")) ||
+    (found.settings.port === undefined && found.member === before.member);
+  if (!isSameServer) return 0;
+  return 1 + 4 * Number(isSame("port")) + 2 * Number(isSame("control")) + Number(isSame("dataDirectory"));
+}
+
+function refreshSettings({ found: corrected = {}, ...before }: Member, discovered: Member): Member {
+  const settings = { ...before.settings };
+  const found = { ...corrected };
+  for (const [name, value] of Object.entries(discovered.settings)) {
+    if (value === "" && preservedIfEmpty.has(name)) continue;
+    if (Object.hasOwn(corrected, name)) found[name] = value;
+    else settings[name] = value;
+  }
+  return { ...before, settings, ...(Object.keys(found).length > 0 && { found }) };
+}
+
+function diffSettings(before: Member, after: Member): MemberChange["settings"] {
+  const text = (value: SettingValue | undefined): string | null => (value === undefined ? null : String(value));
+  return Object.entries(after.settings)
+    .filter(([name, value]) => value !== (before.settings[name] ?? ""))
+    .map(([name, value]) => ({ name, before: text(before.settings[name]), after: text(value) }));
+}

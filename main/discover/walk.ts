@@ -1,0 +1,131 @@
+import type { AddressHosts, KnownHost, Login, Node } from "../../contract/inventory";
+import { sentence, type Sentence } from "../../contract/sentence";
+import type { AnyEngine, DiscoveryAsk, Discovered } from "../engine/engine";
+import type { NodeAccess } from "../ssh/access";
+import { lookAtHost, type Host } from "./host";
+
+export interface DiscoverParts {
+  readonly engines: readonly AnyEngine[];
+  /** Makes a login usable under a name; the same name again gives the same access. */
+  readonly reach: (node: Node) => Promise<{ readonly access: NodeAccess; readonly address: string }>;
+  /** The user's own name for a host, by its alias or its HostName; null where ssh_config does not know it. */
+  readonly aliasOf: (name: string) => string | null;
+  /** Hosts from ssh_config, imports and saved clusters, among which an address without sshd is looked for. */
+  readonly knownHosts?: readonly Pick<KnownHost, "alias" | "hostName">[];
+  readonly addressHosts?: AddressHosts;
+  readonly asks: (access: NodeAccess, address: string, host: Host) => DiscoveryAsk;
+  readonly reasonOf: (error: unknown, node: string) => Sentence;
+  readonly progress: (line: Sentence) => void;
+}
+
+/** A host to connect to. */
+export interface Target {
+  readonly node: Node;
+  /** Tried if the host refuses the user of `node`. */
+  readonly fallback?: Login;
+  /** Set if a member reported this host. */
+  readonly peer?: Peer;
+}
+
+export interface Peer {
+  readonly by: string;
+  readonly names: readonly string[];
+}
+
+export interface Connected {
+  readonly node: Node;
+  readonly access: NodeAccess;
+  readonly address: string;
+  readonly host: Host;
+}
+
+/** The state of one discovery. The maps are by node name; two names may be one host. */
+export interface Walk {
+  /** Whether the login succeeded, for every host that was tried. */
+  readonly tried: Map<string, boolean>;
+  /** The hosts that were searched for members. */
+  readonly nodes: Map<string, Node>;
+  readonly hosts: Map<string, Host>;
+  readonly connections: Map<string, Connected>;
+  readonly sighted: { readonly engine: string; readonly node: string; readonly seen: Discovered }[];
+  readonly problems: Sentence[];
+}
+
+export function createWalk(): Walk {
+  return { tried: new Map(), nodes: new Map(), hosts: new Map(), connections: new Map(), sighted: [], problems: [] };
+}
+
+const userRefusals = /^ssh\/(?:login-|password-|account-unusable|certificate-other-accounts)/;
+
+/** Logs in and reads the host's addresses. Returns the reason if that fails. */
+export async function connect(parts: DiscoverParts, walk: Walk, target: Target): Promise<Connected | Sentence> {
+  const { node, fallback } = target;
+  walk.tried.set(node.node, false);
+  try {
+    const { access, address } = await parts.reach(node);
+    await access.ready();
+    const host = await lookAtHost(access);
+    walk.tried.set(node.node, true);
+    return { node, access, address, host };
+  } catch (error) {
+    const reason = parts.reasonOf(error, node.node);
+    if (fallback === undefined || !userRefusals.test(reason.code)) return reason;
+    parts.progress(sentence("discover/user-fallback", { node: node.node, user: node.login.user ?? "" }));
+    return connect(parts, walk, { node: { ...node, login: fallback } });
+  }
+}
+
+/** Lets every engine search one host, and returns the hosts that its members report. */
+export async function searchHost(parts: DiscoverParts, walk: Walk, connected: Connected): Promise<readonly Peer[]> {
+  const { access, address } = connected;
+  const { node } = connected.node;
+  const assigned = Object.entries(parts.addressHosts ?? {})
+    .filter(([, host]) => (parts.aliasOf(host) ?? host) === node)
+    .map(([reported]) => reported);
+  const host = { ...connected.host, addresses: [...new Set([...connected.host.addresses, ...assigned])] };
+  walk.nodes.set(node, { ...connected.node, ...(assigned.length > 0 && { addresses: assigned }) });
+  walk.hosts.set(node, host);
+  walk.connections.set(node, connected);
+  // One set of calls for all engines, so that the host's processes are listed once.
+  const ask = parts.asks(access, address, host);
+  const sighted = await Promise.all(
+    parts.engines.map(async ({ id: engine, discovery }) => {
+      const nothing: Discovered = { members: [], peers: [], problems: [] };
+      // A failure in one engine must not hide what the others find on this host.
+      const seen = await discovery
+        ?.look(access, ask)
+        .catch((error: unknown) => ({ ...nothing, problems: [parts.reasonOf(error, node)] }));
+      return { engine, node, seen: seen ?? nothing };
+    }),
+  );
+  walk.sighted.push(...sighted);
+  walk.problems.push(...sighted.flatMap(({ seen }) => seen.problems));
+  const memberCount = sighted.reduce((sum, { seen }) => sum + seen.members.length, 0);
+  parts.progress(sentence("discover/found", { node, memberCount }));
+  return sighted.flatMap(({ seen }) => seen.peers.map(({ names }) => ({ by: node, names })));
+}
+
+/**
+ * The login for another host of the cluster. The operator's own entry for the host supplies the route, and a user typed for the first host
+ * is tried before the entry's user. Any other host gets the whole login of the first one.
+ */
+export function chooseTarget(parts: DiscoverParts, seed: Login, names: readonly string[]): Target {
+  const assigned = Object.entries(parts.addressHosts ?? {}).find(([address]) => names.includes(address))?.[1];
+  const choices = assigned === undefined ? names : [assigned];
+  const alias = choices.map(parts.aliasOf).find((found) => found !== null);
+  if (alias === undefined) {
+    const host = choices.at(-1) ?? seed.host;
+    return { node: { node: host, login: { ...seed, host } } };
+  }
+  const own: Login = { host: alias, ...(seed.transport && { transport: seed.transport }) };
+  return seed.user === undefined
+    ? { node: { node: alias, login: own } }
+    : { node: { node: alias, login: { ...own, user: seed.user } }, fallback: own };
+}
+
+/** The searched host that has one of these addresses. */
+export function findSearchedHost({ hosts, connections }: Walk, addresses: readonly string[]): string | undefined {
+  return [...hosts].find(([node, host]) =>
+    addresses.some((one) => host.addresses.includes(one) || connections.get(node)?.address === one),
+  )?.[0];
+}
