@@ -6,6 +6,7 @@ import { findingSchema, levelSchema, memberViewSchema, nodeViewSchema } from "./
 import { environmentSchema } from "./inventory";
 import { muteSchema } from "./mutes";
 import { recoveryOfferSchema } from "./recovery";
+import { statusSchema } from "./status";
 import { ifGoneSchema, toleranceSchema } from "./tolerance";
 import { drawingSchema } from "./topology";
 
@@ -53,6 +54,8 @@ export const clusterSummarySchema = z.object({
   /** Its hosts, by name. */
   nodes: z.array(z.string()),
   level: levelSchema,
+  /** Health, balance and consistency when the cluster was read; absent before that. */
+  status: statusSchema.optional(),
   unknowns: z.number(),
   worstFinding: findingSchema.nullable(),
   /** What follows from the worst finding, the first few. */

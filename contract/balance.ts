@@ -30,7 +30,27 @@ export const balanceSchema = z.object({
   goal: z.enum(["must", "better", "shown"]),
   /** Largest allowed ratio of the greatest share to the mean; null where there is no goal. */
   tolerance: z.number().nullable(),
-  shares: z.array(z.object({ member: z.string(), amount: figureSchema })),
+  shares: z.array(
+    z.object({
+      member: z.string(),
+      amount: figureSchema,
+      /** The rack or other failure domain of the member. */
+      group: z.string().optional(),
+      /** The share after the plan has run, if the moves alone do not give it. */
+      after: z.number().optional(),
+    }),
+  ),
+  /** Given if the engine's rule is not `tolerance` times the plain mean of the shares. */
+  limits: z.object({ mean: z.number(), low: z.number().nullable(), high: z.number().nullable() }).optional(),
+  /** The used fraction of each disk, for the servers whose disks are least even. */
+  disks: z
+    .array(
+      z.object({
+        member: z.string(),
+        disks: z.array(z.object({ path: z.string(), used: z.number(), isOutside: z.boolean() })),
+      }),
+    )
+    .optional(),
   /** Greatest share over mean; missing when a share is missing or there is nothing to share out. */
   skew: figureSchema,
   verdict: z.enum(["balanced", "skewed", "unknown", "no-goal"]),

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { evidenceIdSchema, figureSchema, unitSchema } from "./figure";
+import { levelSchema } from "./health";
 import { sentenceSchema } from "./sentence";
 
 /** The same claims as each member tells them. Members that contradict one another make the verdict `broken`. */
@@ -48,9 +49,40 @@ export const slotMapSchema = z.object({
 });
 export type SlotMap = z.infer<typeof slotMapSchema>;
 
+/** How many units of data are in each state. A level applies when its count is not zero. */
+export const dataStatesSchema = z.object({
+  of: z.enum(["partitions", "blocks"]),
+  counts: z.array(z.object({ state: z.string(), level: levelSchema, count: figureSchema })),
+});
+export type DataStates = z.infer<typeof dataStatesSchema>;
+
+/** Worst first. Stored maps refer to these by position, so the order must not change. */
+export const partitionStates = ["offline", "below-min-isr", "under-replicated", "in-sync"] as const;
+
+export const partitionMapSchema = z.object({
+  /** `states` has one character per partition: its position in `partitionStates`, or `-` if it was not listed. */
+  topics: z.array(z.object({ topic: z.string(), states: z.string() })),
+  /** Of a large cluster, only the worst partitions. */
+  details: z.array(
+    z.object({
+      topic: z.string(),
+      index: z.number(),
+      leader: z.string().nullable(),
+      replicas: z.array(z.string()),
+      inSync: z.array(z.string()),
+      minInSync: z.number().nullable(),
+    }),
+  ),
+  evidence: evidenceIdSchema,
+});
+export type PartitionMap = z.infer<typeof partitionMapSchema>;
+
 export const consistencySchema = z.object({
   witnesses: z.array(witnessTableSchema),
   tables: z.array(factTableSchema),
   maps: z.array(slotMapSchema),
+  /** Absent for engines that replicate whole servers, and in assessments stored by earlier versions. */
+  states: z.array(dataStatesSchema).optional(),
+  partitions: partitionMapSchema.optional(),
 });
 export type Consistency = z.infer<typeof consistencySchema>;

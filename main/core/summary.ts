@@ -4,6 +4,7 @@ import { chainUnder, worstFirst } from "../../contract/findings";
 import type { Cluster } from "../../contract/inventory";
 import type { Mute } from "../../contract/mutes";
 import { irreplaceable } from "../../contract/tolerance";
+import { assessStatus } from "../../contract/verdicts";
 
 /** A down cluster's card tells this many of the things that follow from its worst finding. */
 const mostConsequences = 3;
@@ -43,6 +44,7 @@ export function summaryOf(
     reachableNodeCount:
       assessment?.nodes.filter(({ reachability }) => reachability.state === "reachable").length ?? null,
     level: assessment?.level ?? "unknown",
+    ...(assessment !== null && { status: assessStatus(assessment) }),
     unknowns: assessment?.unknowns ?? 0,
     worstFinding: worst,
     consequences: worst === null ? [] : chainUnder(worst, findings).slice(0, mostConsequences),

@@ -1,6 +1,7 @@
 import type { Assessment } from "../../contract/assessment";
 import type { Figure } from "../../contract/figure";
 import { levelPlaces, seriesId } from "../../contract/history";
+import { listClusterMetrics } from "../../contract/metrics";
 
 /** Every number of an assessment by its series. What is missing is left out, so that it becomes a gap. */
 export function figuresOf(assessment: Assessment): ReadonlyMap<string, number> {
@@ -21,5 +22,6 @@ export function figuresOf(assessment: Assessment): ReadonlyMap<string, number> {
   for (const one of assessment.nodes)
     for (const { name, figure } of one.figures) add(seriesId({ kind: "node", name: one.node, figure: name }), figure);
   for (const { measure, skew } of assessment.balances) add(seriesId({ kind: "skew", measure }), skew);
+  for (const { lines } of listClusterMetrics(assessment)) for (const { series, figure } of lines) add(series, figure);
   return figures;
 }

@@ -1,4 +1,5 @@
 import type { Balance } from "../../../contract/balance";
+import { computeLimits } from "../../../contract/balance-limits";
 import type { Figure } from "../../../contract/figure";
 import { sentence } from "../../../contract/sentence";
 import { known, missing, numberOf } from "../shared/figure-of";
@@ -28,12 +29,21 @@ export function cassandraBalance(snapshot: CassandraSnapshot): readonly Balance[
 /** Each data centre has its own number of nodes and copies, so a node is held against those of its own; the most uneven one tells. */
 function withinCentres({ nodes, places }: CassandraSnapshot, among: (some: readonly Node[]) => Balance): Balance {
   const centres = new Map(places.map(({ node, told }) => [node, told.dataCentre]));
-  const all = among(nodes);
+  const racks = new Map(places.map(({ name, told }) => [name, `${told.dataCentre} ${told.rack}`]));
+  const ungrouped = among(nodes);
+  const shares = ungrouped.shares.map((share) => {
+    const group = racks.get(share.member);
+    return group === undefined ? share : { ...share, group };
+  });
+  const all = { ...ungrouped, shares };
   if (all.skew.state === "missing") return all;
   const [worst = all] = [...new Set(nodes.map((node) => centres.get(node)))]
     .map((centre) => among(nodes.filter((node) => centres.get(node) === centre)))
     .sort((one, other) => (numberOf(other.skew) ?? 0) - (numberOf(one.skew) ?? 0));
-  return { ...worst, shares: all.shares };
+  // The mean over several data centres is no limit for any of them.
+  const mean = computeLimits(all)?.mean;
+  const hasSeveral = worst.shares.length < shares.length && mean !== undefined;
+  return { ...worst, shares, ...(hasSeveral && { limits: { mean, low: null, high: null } }) };
 }
 
 /** Of the keyspace with most copies, which decides how much a node has to hold. */

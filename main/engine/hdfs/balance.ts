@@ -50,12 +50,13 @@ function ofDataNodes(snapshot: HdfsSnapshot): readonly Balance[] {
 
 /** A large cluster has tens of thousands of volumes: those of the least even DataNode are shown, and each has its own figure. */
 function ofVolumes({ dataNodes }: HdfsSnapshot): readonly Balance[] {
-  const [worst] = dataNodes
+  const uneven = dataNodes
     .flatMap((dataNode) => {
       const volumes = volumesOf(dataNode);
       return volumes.length > 1 ? [{ dataNode, volumes, points: pointsOff(volumes) }] : [];
     })
     .sort((one, other) => other.points - one.points);
+  const [worst] = uneven;
   if (worst === undefined) return [];
   const { member, answer } = worst.dataNode;
   const balance = judged("hdfs/balance.volumes", worst.volumes, answer.evidence.id, {
@@ -64,24 +65,59 @@ function ofVolumes({ dataNodes }: HdfsSnapshot): readonly Balance[] {
   });
   // One that was not read may be less even.
   const isOpen = balance.verdict === "balanced" && dataNodes.some((one) => one.answer.kind !== "value");
-  return [isOpen ? { ...balance, verdict: "unknown" } : balance];
+  const disks = uneven.slice(0, maxDiskRows).map(({ dataNode, volumes }) => {
+    const mean = fullness(together("", volumes));
+    return {
+      member: dataNode.member,
+      disks: volumes.map((volume) => ({
+        path: volume.member.slice(dataNode.member.length + 1),
+        used: fullness(volume),
+        isOutside: Math.abs(fullness(volume) - mean) > allowedPoints / 100,
+      })),
+    };
+  });
+  return [{ ...balance, disks, ...(isOpen && { verdict: "unknown" }) }];
 }
 
-function judged(measure: string, stores: readonly Store[], id: EvidenceId, way: Way): Balance {
+const maxDiskRows = 24;
+
+function judged(
+  measure: string,
+  stores: readonly (Store & { readonly rack?: string })[],
+  id: EvidenceId,
+  way: Way,
+): Balance {
   const moves = movesAmong(stores, allowedPoints);
   const most = 1 + allowedPoints / 100 / fullness(together("", stores));
   // Of so few bytes even one that has them all is not that much fuller.
   const tolerance = moves.length > 0 || most < stores.length ? most : null;
-  const balance = shareOut(measure, "ratio", stores, (one) => known(fullness(one), "ratio", id), { tolerance });
+  const shared = shareOut(measure, "ratio", stores, (one) => known(fullness(one), "ratio", id), { tolerance });
+  const mean = fullness(together("", stores));
+  const margin = allowedPoints / 100;
+  const predict = predictFullness(moves);
+  const balance: Balance = {
+    ...shared,
+    shares: stores.map((store) => ({
+      member: store.member,
+      amount: known(fullness(store), "ratio", id),
+      ...(store.rack !== undefined && { group: store.rack }),
+      ...(moves.length > 0 && { after: predict(store) }),
+    })),
+    ...(stores.length > 0 && { limits: { mean, low: Math.max(0, mean - margin), high: Math.min(1, mean + margin) } }),
+  };
   // By the balancer's own rule, which also minds one that is too empty, as a new one is.
   if (moves.length > 0) return { ...balance, verdict: "skewed", plan: { ...previewOf(stores, moves, id), ...way } };
   return tolerance === null ? balance : { ...balance, verdict: "balanced" };
 }
 
-function previewOf(stores: readonly Store[], moves: readonly Move[], id: EvidenceId): Omit<BalancePlan, keyof Way> {
+function predictFullness(moves: readonly Move[]): (store: Store) => number {
   const gained = new Map<Store, number>();
   for (const { from, to, bytes } of moves)
     gained.set(from, (gained.get(from) ?? 0) - bytes).set(to, (gained.get(to) ?? 0) + bytes);
+  return (store) => (store.usedBytes + (gained.get(store) ?? 0)) / store.capacityBytes;
+}
+
+function previewOf(stores: readonly Store[], moves: readonly Move[], id: EvidenceId): Omit<BalancePlan, keyof Way> {
   const skew = (all: readonly number[]): number =>
     (Math.max(...all) * all.length) / all.reduce((one, other) => one + other);
   return {
@@ -93,6 +129,6 @@ function previewOf(stores: readonly Store[], moves: readonly Move[], id: Evidenc
       bytes: known(bytes, "bytes", id),
     })),
     skewBefore: skew(stores.map(fullness)),
-    skewAfter: skew(stores.map((one) => (one.usedBytes + (gained.get(one) ?? 0)) / one.capacityBytes)),
+    skewAfter: skew(stores.map(predictFullness(moves))),
   };
 }

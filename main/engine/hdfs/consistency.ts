@@ -1,9 +1,11 @@
-import type { Consistency, FactTable } from "../../../contract/consistency";
+import type { Consistency, DataStates, FactTable } from "../../../contract/consistency";
 import type { Figure } from "../../../contract/figure";
+import type { Level } from "../../../contract/health";
 import { sentence, type Sentence } from "../../../contract/sentence";
 import { factTable } from "../shared/fact-table";
-import { figureOf, known, none } from "../shared/figure-of";
+import { figureOf, known, missing, none } from "../shared/figure-of";
 import { compareWitnesses } from "../shared/witnesses";
+import type { NameNodeView } from "./name-node";
 import {
   activeAmong,
   activeOf,
@@ -39,6 +41,35 @@ export function hdfsConsistency(snapshot: HdfsSnapshot): Consistency {
     ],
     tables: [transactionTable(snapshot), dataNodeTable(snapshot), ...lostFiles(snapshot)],
     maps: [],
+    states: [countBlocks(snapshot)],
+  };
+}
+
+/** The NameNode's counters overlap: a missing block is usually also counted as corrupt and under-replicated. */
+function countBlocks(snapshot: HdfsSnapshot): DataStates {
+  const answer = activeOf(snapshot)?.answer;
+  const count = (
+    state: string,
+    level: Level,
+    pick: (view: NameNodeView) => number | Sentence,
+  ): DataStates["counts"][number] => ({
+    state,
+    level,
+    count: answer === undefined ? missing(sentence("hdfs/no-one-active"), null) : figureOf(answer, "count", pick),
+  });
+  // In the safe mode after its start a NameNode counts no block as missing, so its zero proves nothing.
+  const afterReports =
+    (name: "missing" | "corrupt" | "lowRedundancy") =>
+    ({ blocks }: NameNodeView): number | Sentence =>
+      blocks.unreported > 0 && blocks[name] === 0 ? sentence("report/blocks-unreported") : blocks[name];
+  return {
+    of: "blocks",
+    counts: [
+      count("missing", "critical", afterReports("missing")),
+      count("corrupt", "degraded", afterReports("corrupt")),
+      count("under-replicated", "watch", afterReports("lowRedundancy")),
+      count("total", "ok", ({ blocks }) => blocks.total),
+    ],
   };
 }
 

@@ -21,7 +21,7 @@ export function kafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] {
   const byDirectory = (unit: Unit, amountOf: (directory: LogDirectory) => number): Shares =>
     brokers.flatMap((server) => directoriesOf(server, unit, amountOf));
   const disks = byDirectory("bytes", ({ usedBytes }) => usedBytes);
-  return [
+  const balances = [
     shareOut("kafka/balance.leaders", "count", brokers, leaders, { tolerance, plan: plans.leaders }),
     shareOut("kafka/balance.replicas", "count", brokers, replicas, { tolerance, plan: plans.replicas }),
     loadOf("kafka/balance.bytes", "bytes", sharesOf(brokers, bytesFigure)),
@@ -41,6 +41,14 @@ export function kafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] {
           loadOf("kafka/balance.rack-messages", "per-second", byRack(snapshot, messagesFigure)),
         ]),
   ];
+  const racks = new Map(snapshot.layout?.brokers.map(({ id, rack }) => [nameOf(snapshot, id), rack]));
+  return balances.map((balance) => ({
+    ...balance,
+    shares: balance.shares.map((share) => {
+      const group = racks.get(share.member);
+      return group == null ? share : { ...share, group };
+    }),
+  }));
 }
 
 type Shares = Balance["shares"];

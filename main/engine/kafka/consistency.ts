@@ -6,6 +6,7 @@ import { figureOf, nothing } from "../shared/figure-of";
 import { compareWitnesses } from "../shared/witnesses";
 import { behindMs, progressOf, type Group, type Progress } from "./groups";
 import { nameOfPartition, type OwnView } from "./answers";
+import { describePartitions } from "./consistency-partitions";
 import { failedOn, lostWithFailed } from "./directories";
 import { controllersOf, nameOf, unwatchedBrokers, usesZooKeeper, type KafkaSnapshot, type Server } from "./snapshot";
 
@@ -25,6 +26,7 @@ export function kafkaConsistency(snapshot: KafkaSnapshot): Consistency {
     ],
     tables: [partitionTable(snapshot), groupTable(snapshot), transactionTable(snapshot), directoryTable(snapshot)],
     maps: [],
+    ...describePartitions(snapshot),
   };
 }
 

@@ -27,12 +27,26 @@ export function zookeeperConsistency(snapshot: EnsembleSnapshot): Consistency {
       claim("configuration", (server) =>
         figureOf(server.disk, "text", () => {
           const file = fileOf(server);
-          return file === null || file.servers.length === 0 ? sentence("zookeeper/no-server-lines") : listText(file);
+          if (file === null || file.servers.length === 0) return sentence("zookeeper/no-server-lines");
+          return listText(resolveWildcards(snapshot, file));
         }),
       ),
     ],
     tables: [zxidTable(snapshot), serverTable(snapshot)],
     maps: [],
+  };
+}
+
+const isWildcard = (host: string): boolean => /^(?:0\.0\.0\.0|\[?::\]?)$/.test(host);
+
+/** A server may name itself 0.0.0.0 in its own file. That is no disagreement, so it gets the address that the other files give it. */
+function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): ServerList {
+  const named = servers.flatMap((server) => fileOf(server)?.servers ?? []).filter(({ host }) => !isWildcard(host));
+  return {
+    ...file,
+    servers: file.servers.map((line) =>
+      isWildcard(line.host) ? { ...line, host: named.find(({ id }) => id === line.id)?.host ?? line.host } : line,
+    ),
   };
 }
 

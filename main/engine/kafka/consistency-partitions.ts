@@ -1,0 +1,74 @@
+import { partitionStates, type DataStates, type PartitionMap } from "../../../contract/consistency";
+import { sentence } from "../../../contract/sentence";
+import { known, missing } from "../shared/figure-of";
+import type { JudgedPartition } from "./partitions";
+import { nameOf, type KafkaSnapshot } from "./snapshot";
+
+type State = (typeof partitionStates)[number];
+
+/** Every poll sends and may store the map, so a large cluster carries the placement of its unhealthy partitions only. */
+const maxDetails = 1_000;
+
+/** For some seconds Kafka still lists a stopped broker as leader and in sync; the state does not count it. */
+function classify({ leader, inSync, lacking, least }: JudgedPartition, gone: ReadonlySet<number>): State {
+  if (leader < 0 || gone.has(leader)) return "offline";
+  const liveCount = gone.size === 0 ? inSync.length : inSync.filter((id) => !gone.has(id)).length;
+  const lacksReplicas = lacking.length > 0 || liveCount < inSync.length;
+  if (!lacksReplicas) return "in-sync";
+  return least !== null && liveCount < least ? "below-min-isr" : "under-replicated";
+}
+
+const levels = {
+  offline: "critical",
+  "below-min-isr": "critical",
+  "under-replicated": "degraded",
+  "in-sync": "ok",
+} as const;
+
+/** The state of every partition, as counts and as a map by topic. */
+export function describePartitions(snapshot: KafkaSnapshot): {
+  readonly states: DataStates[];
+  readonly partitions?: PartitionMap;
+} {
+  const { layout, partitions, gone } = snapshot;
+  const all = partitions.map((partition) => ({ partition, state: classify(partition, gone) }));
+  const evidence = layout?.from.layout.evidence.id ?? null;
+  const counts = partitionStates.map((state) => ({
+    state,
+    level: levels[state],
+    count:
+      evidence === null
+        ? missing(sentence("kafka/partitions-untold"), null)
+        : known(all.filter((one) => one.state === state).length, "count", evidence),
+  }));
+  const states: DataStates[] = [{ of: "partitions", counts }];
+  if (evidence === null) return { states };
+
+  const topics = new Map<string, (number | undefined)[]>();
+  for (const { partition, state } of all) {
+    const own = topics.get(partition.topic) ?? [];
+    own[partition.index] = partitionStates.indexOf(state);
+    topics.set(partition.topic, own);
+  }
+  const names = new Map<number, string>();
+  const name = (id: number): string => names.get(id) ?? (names.set(id, nameOf(snapshot, id)).get(id) as string);
+  const detailed = (all.length <= maxDetails ? all : all.filter(({ state }) => state !== "in-sync"))
+    .toSorted((one, other) => partitionStates.indexOf(one.state) - partitionStates.indexOf(other.state))
+    .slice(0, maxDetails);
+  return {
+    states,
+    partitions: {
+      topics: [...topics].map(([topic, own]) => ({ topic, states: Array.from(own, (at) => at ?? "-").join("") })),
+      details: detailed.map(({ partition: { topic, index, leader, replicas, inSync, least } }) => ({
+        topic,
+        index,
+        leader: leader < 0 || gone.has(leader) ? null : name(leader),
+        replicas: replicas.map(name),
+        // Kafka keeps the last leader of an offline partition in its ISR.
+        inSync: leader < 0 ? [] : inSync.filter((id) => !gone.has(id)).map(name),
+        minInSync: least,
+      })),
+      evidence,
+    },
+  };
+}
