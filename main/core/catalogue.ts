@@ -6,6 +6,8 @@ import cliZh from "../cli/messages.zh-CN.json";
 import discoverEn from "../discover/messages.en.json";
 import discoverZh from "../discover/messages.zh-CN.json";
 import { engines, hostEngine } from "../engine/registry";
+import controlEn from "../engine/shared/control/messages.en.json";
+import controlZh from "../engine/shared/control/messages.zh-CN.json";
 import filesEn from "../files/messages.en.json";
 import filesZh from "../files/messages.zh-CN.json";
 import requestEn from "./messages.en.json";
@@ -38,6 +40,7 @@ export const catalogues: Readonly<Record<Language, Catalogue>> = {
     // No code raises these any more, but journals of released versions store them.
     retiredEn,
     sshEn,
+    controlEn,
     filesEn,
     importEn,
     logsEn,
@@ -53,6 +56,7 @@ export const catalogues: Readonly<Record<Language, Catalogue>> = {
   "zh-CN": merged("zh-CN", [
     retiredZh,
     sshZh,
+    controlZh,
     filesZh,
     importZh,
     logsZh,

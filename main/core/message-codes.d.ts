@@ -12,6 +12,7 @@ import type redisCluster from "../engine/redis-cluster/messages.en.json";
 import type redisSentinel from "../engine/redis-sentinel/messages.en.json";
 import type clientRouting from "../engine/shared/client-routing/messages.en.json";
 import type { RoutedEngine } from "../engine/shared/client-routing/routing";
+import type control from "../engine/shared/control/messages.en.json";
 import type hadoop from "../engine/shared/hadoop/messages.en.json";
 import type { MemberEngine } from "../engine/shared/messages";
 import type shared from "../engine/shared/messages.en.json";
@@ -34,6 +35,7 @@ type Under<E extends string, M> = { readonly [K in keyof M & string as `${E}/${K
 
 type OfParts = typeof assess &
   typeof cli &
+  typeof control &
   typeof discover &
   typeof files &
   typeof imports &

@@ -21,8 +21,10 @@ import type {
   SeenCertificate,
 } from "../probe/probe";
 import type { Command, NodeAccess } from "../ssh/access";
-import type { ServiceControl } from "./shared/service-control";
+import { commandSettings, type Container, type ServiceControl } from "./shared/service-control";
 import { createVersionRule, gateByVersion, type VersionSupport } from "./shared/versions";
+
+export { applyOperatorCommands } from "./shared/service-control";
 
 /** A setting of one member, found by discovery and correctable by hand: its label is the message `<engine>/setting.<name>`. No secret is one. */
 export interface SettingField {
@@ -101,7 +103,10 @@ export type LogSource =
   | { readonly kind: "file"; readonly path: string }
   /** A file that gets a new name from time to time: the file `list` names it after `word`, from its own directory if it is relative. */
   | { readonly kind: "listed"; readonly list: string; readonly word: string }
-  | { readonly kind: "journal"; readonly unit: string };
+  /** `uid` is the owner of a user unit. */
+  | { readonly kind: "journal"; readonly unit: string; readonly uid?: number }
+  /** `command` is the runtime's `logs` command without options. */
+  | { readonly kind: "container"; readonly command: Command; readonly name: string };
 
 export interface LogPattern {
   /** `<engine>/log.<what-it-means>`; the message and its `.remedy` explain the line. */
@@ -177,9 +182,27 @@ export interface DoubtfulDetection extends Omit<Detection, "cannotTell"> {
 }
 export type Doubt = DoubtfulDetection & { readonly cannotTell: Sentence };
 
+/** `kill` ends a hung server that is to be started again; `fence` keeps a replaced server down. */
+export type ControlAct = "start" | "stop" | "kill" | "fence";
+
+/** Marks a command as the stop or start of a member, so that the planner verifies it. Made by `controlEffect`. */
+export interface ControlTag {
+  readonly act: ControlAct;
+  /** The member's control text. */
+  readonly control: string;
+  readonly account: string;
+  /** 0 if the process is not known. */
+  readonly pid: number;
+}
+
 /** What a step of a recovery sends. */
 export type Effect =
-  | { readonly kind: "run"; readonly command: Command; readonly secretInput?: SecretInput }
+  | {
+      readonly kind: "run";
+      readonly command: Command;
+      readonly controls?: ControlTag;
+      readonly secretInput?: SecretInput;
+    }
   | SentCall
   /** One after the other, each sent when the one before has succeeded. */
   | { readonly kind: "calls"; readonly calls: readonly [SentCall, ...SentCall[]] };
@@ -333,6 +356,13 @@ export interface HostProcess {
   readonly outputFile: string;
   /** What starts and stops it. */
   readonly service: ServiceControl;
+  /** The prefix through which the host reaches the process's files: `/proc/PID/root` in a container, otherwise empty. */
+  readonly root?: string;
+  /** The ID by which the process knows itself, as in its pid file. `pid` is the ID on the host. */
+  readonly namespacePid?: number;
+  /** Its server-related variables that hold no secret. */
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly container?: Container | null;
 }
 
 export interface Discovered {
@@ -378,7 +408,7 @@ export function defineEngine<const F extends SettingFields, P extends Probes, S>
         };
   return {
     id: engine.id,
-    settings: engine.settings,
+    settings: "control" in engine.settings ? { ...engine.settings, ...commandSettings } : engine.settings,
     messages: engine.messages,
     discovery: engine.discovery,
     findings: engine.health.map((rule) => rule.code),

@@ -14,7 +14,7 @@ export interface LogAsk<T = LogAnswer> {
   readonly command: Command;
   readonly isRoot: boolean;
   /** Pure. */
-  readonly read: (stdout: string) => T;
+  readonly read: (stdout: string, stderr?: string) => T;
 }
 
 /** Bytes looked at, from the end, where more was written than this. */
@@ -58,6 +58,7 @@ echo "$at:$from"
  */
 export function asksFor(source: LogSource, lineCount: number, position: string | null): readonly LogAsk[] {
   const count = String(lineCount);
+  if (source.kind === "container") return [containerAsk(source, lineCount, position)];
   if (source.kind === "journal") {
     const ask = journalAsk(source, lineCount, position === null ? [] : [`--after-cursor=${position}`]);
     return [ask, asRoot(ask)];
@@ -77,23 +78,62 @@ export function asRoot<T>({ command, read }: LogAsk<T>): LogAsk<T> {
 }
 
 type Journal = Extract<LogSource, { kind: "journal" }>;
-type File = Exclude<LogSource, Journal>;
+type ContainerLog = Extract<LogSource, { kind: "container" }>;
+type File = Exclude<LogSource, Journal | ContainerLog>;
 
 function namedBy(source: File): readonly [path: string, word: string] {
   return source.kind === "listed" ? [source.list, source.word] : [source.path, ""];
 }
 
-function journalAsk({ unit }: Journal, lineCount: number, which: readonly string[]): LogAsk {
+function journalAsk({ unit, uid }: Journal, lineCount: number, which: readonly string[]): LogAsk {
   const form = ["--no-pager", "--quiet", "--show-cursor", "-o", "short-unix", "-n", String(lineCount)];
-  const argv: Command["argv"] = ["journalctl", ...form, ...which, ...(unit === "" ? ["-k"] : ["-u", unit])];
+  const system = unit === "" ? ["-k"] : ["-u", unit];
+  const filter = uid === undefined ? system : [`_SYSTEMD_USER_UNIT=${unit}`, `_UID=${uid}`];
+  const argv: Command["argv"] = ["journalctl", ...form, ...which, ...filter];
   return { command: { argv }, isRoot: false, read: readJournal(lineCount) };
+}
+
+/** The position is the time of the last line, as the runtime writes it. */
+function containerAsk(
+  { command, name }: ContainerLog,
+  lineCount: number,
+  position: string | null,
+  range: readonly string[] = [],
+): LogAsk {
+  // The position comes back from the window, and must not become an option.
+  const after = position !== null && /^\d[\d:.TZ+-]+$/.test(position) ? position : null;
+  const which = range.length > 0 ? range : ["--tail", String(lineCount), ...(after === null ? [] : ["--since", after])];
+  const read = (stdout: string, stderr = ""): LogAnswer => {
+    // The runtime prints the server's stdout and stderr on its own two streams, and repeats the line at `--since`.
+    const lines = `${stdout}\n${stderr}`
+      .split("\n")
+      .map((line) => ({ time: line.split(" ", 1)[0] ?? "", text: line.slice(line.indexOf(" ") + 1) }))
+      .filter(({ time }) => !Number.isNaN(Date.parse(time)) && time > (after ?? ""))
+      .sort((one, other) => one.time.localeCompare(other.time));
+    const text = lines
+      .map(({ time, text }) => `${(Date.parse(time) / 1_000).toFixed(6)} - container: ${text}\n`)
+      .join("");
+    return { text, position: lines.at(-1)?.time ?? null, isFull: lines.length >= lineCount };
+  };
+  return {
+    command: { ...command, argv: [...command.argv, "--timestamps", ...which, name] },
+    isRoot: command.runAs === "root",
+    read,
+  };
 }
 
 const aroundSeconds = 120;
 
 /** Pure. With both ends, because versions differ in whether they count lines from the first or from the last. */
-export function journalAround(source: Journal, lineCount: number, hostMs: number): LogAsk {
+export function journalAround(source: Journal | ContainerLog, lineCount: number, hostMs: number): LogAsk {
   const at = Math.floor(hostMs / 1_000);
+  if (source.kind === "container")
+    return containerAsk(source, lineCount, null, [
+      "--since",
+      String(at - aroundSeconds),
+      "--until",
+      String(at + aroundSeconds),
+    ]);
   return journalAsk(source, lineCount, [`--since=@${at - aroundSeconds}`, `--until=@${at + aroundSeconds}`]);
 }
 

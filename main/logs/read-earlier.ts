@@ -20,7 +20,7 @@ const aroundBytes = 128 << 10;
 export async function readEarlier(parts: EarlierParts, source: LogSource, atMs: number): Promise<readonly LogLine[]> {
   const hostMs = atMs + parts.clockOffsetMs;
   const text =
-    source.kind === "journal"
+    source.kind === "journal" || source.kind === "container"
       ? (await parts.answerOf(journalAround(source, parts.lineCount, hostMs)))?.text
       : await halved(parts, atMs, (from, bytes) => parts.answerOf(sliceOf(source, hostMs, from, bytes)));
   const lines = parts.linesOf(text ?? "");

@@ -131,7 +131,13 @@ async function withEarlier(
   const source = cursor === null || reason !== null ? undefined : logs?.sources(site)[cursor.source];
   const firstAt = end.lines.length === 0 ? Infinity : (end.lines.find(({ at }) => at !== null)?.at ?? -Infinity);
   if (logs === null || cursor === null || source === undefined || firstAt <= atMs) return end;
-  const origin = { member, node, kind: source.kind, clockOffsetMs: parts.clockOffsetMs(node), zone: cursor.zone };
+  const origin = {
+    member,
+    node,
+    kind: findLineFormat(source),
+    clockOffsetMs: parts.clockOffsetMs(node),
+    zone: cursor.zone,
+  };
   const around = await readEarlier(
     {
       answerOf: async (ask) => {
@@ -207,7 +213,7 @@ async function attempt(
       isFull: false,
     };
   }
-  const { kind } = source;
+  const kind = findLineFormat(source);
   const { text, isFull } = answer.value;
   const zone = kind === "journal" || isFollowed ? from.zone : await parts.zoneOf(node);
   const origin = { member, node, kind, clockOffsetMs: parts.clockOffsetMs(node), zone, lastAt: from.lastAt };
@@ -219,6 +225,11 @@ async function attempt(
     lines: isFollowed && isFull ? afterGap(lines) : lines,
     isFull,
   };
+}
+
+/** A container's lines are converted to the journal's format, because the runtime stamps them as the journal does. */
+function findLineFormat({ kind }: LogSource): Exclude<LogSource["kind"], "container"> {
+  return kind === "container" ? "journal" : kind;
 }
 
 /** With a line of our own that says so, because some may be missing before these. */
@@ -245,8 +256,8 @@ async function answerOf<T>(
   try {
     const { stdout, stderr, ending } = await access.run(ask.command, { deadlineMs, maxBytes: mostBytes });
     const said = stderr.trim().split("\n").at(-1) ?? "";
-    if (ending.kind === "exited" && ending.code === 0 && (isFollowed || stdout !== ""))
-      return { value: ask.read(stdout) };
+    if (ending.kind === "exited" && ending.code === 0 && (isFollowed || stdout !== "" || /^\d{4}-/.test(stderr)))
+      return { value: ask.read(stdout, stderr) };
     const failure = ending.kind === "timed-out" ? "hangs" : ending.kind === "lost" ? "unreachable" : "refused";
     return { failure, why: { failure: said === "" ? "logs/nothing-said" : said } };
   } catch (error) {

@@ -2,7 +2,13 @@ import type { EvidenceId } from "../../contract/figure";
 import type { Reachability } from "../../contract/health";
 import type { Member } from "../../contract/inventory";
 import { sentence } from "../../contract/sentence";
-import type { Engine, MemberReadings, SettingFields, Site } from "../engine/engine";
+import {
+  applyOperatorCommands,
+  type Engine,
+  type MemberReadings,
+  type SettingFields,
+  type Site,
+} from "../engine/engine";
 import { certificateProbes } from "../probe/certificates";
 import type { Probes, Reading, Readings, SeenCertificate, Taken } from "../probe/probe";
 import type { Purpose, TakeReadings } from "../probe/run-probes";
@@ -82,6 +88,8 @@ export function siteOf<F extends SettingFields>(
   const settings = Object.fromEntries(
     Object.entries(engine.settings).map(([name, field]) => [name, member.settings[name] ?? field.default]),
   );
+  const { control } = settings;
+  if (typeof control === "string") settings["control"] = applyOperatorCommands(control, member.settings);
   return { member: member.member, node: member.node, settings: settings as Site<F>["settings"] };
 }
 

@@ -12,6 +12,7 @@ import { isOwnCommand } from "./own-command";
 import { unsentSkipped, waiting, wasSent } from "./run-state";
 import { followed, perform } from "./send-step";
 import { verify } from "./verify-run";
+import { watchStart } from "./watch-start";
 
 /** Sends the steps in turn, each once, and judges each by fresh readings; never throws. */
 export async function executeRun(parts: ExecutionParts, live: LiveRun, work: Work): Promise<void> {
@@ -87,10 +88,19 @@ async function executeStep(
         ? giveUp(parts, live, work, index, "skipped", performed.reason)
         : takeBackAnew(parts, live, work, work.wayBack, index, performed.reason);
     case "unknown":
-      return judge(parts, live, work, index, null, performed.reason, false);
+      return judge(parts, live, work, index, effect, null, performed.reason, false);
     case "answered":
       if (step.reboots && performed.problem === null) work.lease.forget(step.node);
-      return judge(parts, live, work, index, redact(performed.output), performed.problem, performed.problem !== null);
+      return judge(
+        parts,
+        live,
+        work,
+        index,
+        effect,
+        redact(performed.output),
+        performed.problem,
+        performed.problem !== null,
+      );
   }
 }
 
@@ -225,11 +235,13 @@ async function judge(
   live: LiveRun,
   work: Work,
   index: number,
+  effect: Effect,
   output: string | null,
   problem: Sentence | null,
   isRefusal: boolean,
 ): Promise<boolean> {
-  const { step } = stepAt(live.run(), index);
+  const { step, startedAt } = stepAt(live.run(), index);
+  const findFailedStart = watchStart(parts, step, effect, startedAt, output);
   // A step that changes nothing leaves nothing to see: whether it was done only its node tells.
   if (!step.changes && problem !== null)
     return isRefusal
@@ -251,6 +263,8 @@ async function judge(
       change(live, index, { state: "kept", endedAt: parts.clock.nowMs(), output, reason: cleaned(problem) });
       return true;
     }
+    const failed = seen.kind === "read" ? await findFailedStart(isRefusal) : null;
+    if (failed !== null) return giveUp(parts, live, work, index, "broken", failed.reason, failed.output);
     if (isRefusal && seen.kind === "read") return giveUp(parts, live, work, index, "broken", problem ?? reason, output);
     // Of a step that only waits there is nothing to judge: a person need not wait for it.
     if (!step.changes && isStopAsked(live, index))

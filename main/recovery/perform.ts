@@ -1,4 +1,6 @@
 import type { Effect, SecretInput, SentCall } from "../engine/engine";
+import { readStartFailure } from "../engine/shared/control/start-failure";
+import { verifyEffects } from "../engine/shared/control/verify";
 import { sentence, type Sentence } from "../../contract/sentence";
 import type { Clock } from "../clock";
 import type { Performed, Performer } from "./ports";
@@ -59,6 +61,17 @@ export function createPerformer(parts: {
       const state = parts.access.node(node).state();
       return effect.command.runAs ?? (state.state === "ready" ? state.account : "");
     },
+    verify: (node, effects) =>
+      verifyEffects(parts.access.node(node), effects).catch((error: unknown) => [
+        sentence("control/unverified", { node }),
+        reasonOf(error, node),
+      ]),
+    readStartFailure: ({ node, reachedAs }, effect, elapsedMs) =>
+      readStartFailure(parts.access.node(node).by(reachedAs), effect, elapsedMs).catch((error: unknown) => {
+        // A host that cannot be asked proves no failure; the step goes on waiting for its readings.
+        if (error instanceof SshError) return null;
+        throw error;
+      }),
     whyNoRecord: async ({ node, reachedAs }) => {
       try {
         await parts.access.node(node).by(reachedAs).provideRoom();

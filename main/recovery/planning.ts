@@ -183,6 +183,8 @@ async function planned(
   verifyWithinMs: number,
   framed: Framed,
 ): Promise<Drafted> {
+  const unverified = await verifySteps(parts, steps);
+  if (unverified.length > 0) return { objections: unverified };
   const takingBack = whichTakeBack(steps);
   const shown = await Promise.all(
     steps.map(async (step, at) => ({ ...(await showStep(parts, cluster, step)), takesBack: takingBack[at] === true })),
@@ -200,6 +202,20 @@ async function planned(
     expiresAt: madeAt + planLivesMs,
   };
   return { draft: { plan, cluster, effects: steps.map(({ effect }) => effect), verifyWithinMs } };
+}
+
+/** Every plan passes here, so no engine can offer a stop or a start that was not checked on its host. Rollbacks are checked too. */
+async function verifySteps({ performer }: PlanningParts, steps: readonly Step[]): Promise<readonly Sentence[]> {
+  const commands = steps
+    .flatMap((step): readonly Operation[] => (step.undo.kind === "by" ? [step, step.undo] : [step]))
+    .filter(({ effect }) => effect.kind === "run");
+  const checks = [...new Set(commands.map(({ node }) => node))].map((node) =>
+    performer.verify(
+      node,
+      commands.filter((one) => one.node === node).map(({ effect }) => effect),
+    ),
+  );
+  return (await Promise.all(checks)).flat();
 }
 
 /** From a step that must not stay as the last one to the next that cannot be taken back. */

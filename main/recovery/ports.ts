@@ -37,6 +37,14 @@ export interface Performer {
   show(node: string, effect: Effect): string;
   /** The account it runs as. */
   account(node: string, effect: Effect): string;
+  /** Checks on the node, without changing it, that these effects may be run and that each stop and start can work. Returns the objections. */
+  verify(node: string, effects: readonly Effect[]): Promise<readonly Sentence[]>;
+  /** The first output of a server that the effect started `elapsedMs` ago, if the server has exited since; otherwise null. */
+  readStartFailure(
+    step: Pick<SentStep, "node" | "reachedAs">,
+    effect: Effect,
+    elapsedMs: number,
+  ): Promise<string | null>;
   /** Why a node could keep no record of a command, and so would refuse it; null where it can. */
   whyNoRecord(step: Pick<SentStep, "node" | "reachedAs">): Promise<Sentence | null>;
   /**

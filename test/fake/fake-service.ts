@@ -212,6 +212,8 @@ export function fakeService(clock: FakeClock, switches: Switches): FakeService {
     performer: {
       show: (_node, effect) => lineOf(effect),
       account: () => "root",
+      verify: () => Promise.resolve([]),
+      readStartFailure: () => Promise.resolve(null),
       whyNoRecord: () => Promise.resolve(service.isFull ? sentence("ssh/no-room", { node: "n1" }) : null),
       recall: (id) =>
         Promise.resolve(service.memories.get(id) ?? { kind: "unknown", reason: sentence("fake/link-lost") }),

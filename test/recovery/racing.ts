@@ -172,6 +172,8 @@ export function desktopIn(
     performer: {
       show: (_node, effect) => JSON.stringify(effect),
       account: () => "root",
+      verify: () => Promise.resolve([]),
+      readStartFailure: () => Promise.resolve(null),
       whyNoRecord: () => Promise.resolve(null),
       recall: async (id, { node }, withinMs) => {
         const until = timeline.now + withinMs;

@@ -1,6 +1,7 @@
 import type { Command } from "../../ssh/access";
 import { ParseError } from "../../probe/probe";
 import { pairsOf } from "../../probe/parse/key-values";
+import { showUnit } from "./control/systemd";
 import { controlOf } from "./service-control";
 
 /**
@@ -12,8 +13,7 @@ export type HowEnded = "crashed" | "asked" | "kept-down" | "starting" | "untold"
 /** The command that asks; null where there is nobody to ask. */
 export function askHowEnded(control: string): Command | null {
   const known = controlOf(control);
-  const shown = ["ActiveState", "Result", "ExecMainStatus", "Restart"].flatMap((name) => ["-p", name]);
-  return known?.kind === "systemd" ? { argv: ["systemctl", "show", known.unit, ...shown] } : null;
+  return known?.kind === "systemd" ? showUnit(known, ["ActiveState", "Result", "ExecMainStatus", "Restart"]) : null;
 }
 
 /** Java ends so on SIGTERM, everything else that does not heed it by the signal itself. */

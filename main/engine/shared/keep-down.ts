@@ -1,11 +1,12 @@
 import type { Risk } from "../../../contract/recovery";
 import { sentence, type Sentence } from "../../../contract/sentence";
 import type { Reading } from "../../probe/probe";
-import type { Condition, Step } from "../engine";
+import type { Condition, Effect, Step } from "../engine";
+import { findContainer } from "./control/container";
 import type { Keeper } from "./keeper";
 import { hungPid, type ProcessMember } from "./member-process";
 import type { MemberEngine } from "./messages";
-import { endHungEffect, stopEffect } from "./service";
+import { canFence, endHungEffect, fenceEffect } from "./service";
 import { controlOf, type ServiceControl } from "./service-control";
 
 /** A member that another is to replace, with who keeps its process running. */
@@ -49,9 +50,9 @@ export function keepDown(
   const { member, node } = target;
   const control = controlOf(target.site.settings.control);
   const keeper = target.keeper?.kind === "value" ? target.keeper.value : null;
-  const isPlain = control === null || control.kind === "plain";
+  const isPlain = control === null || control.kind === "plain" || control.kind === "script";
   // Where it was not read whether the login may, the step tells: it comes before anybody is promoted, and fails without harm.
-  const mayTell = !isPlain && keeper?.mayStop !== "no";
+  const mayTell = canFence(control) && keeper?.mayStop !== "no";
   // A keeper that could not be read now may stay unread: then only the process shows that it stays down, and is watched for longer.
   const isShown = keeper !== null || lock !== undefined;
   const delayMs = keeper === null || keeper.restartsAfterMs === "unknown" ? unknownDelayMs : keeper.restartsAfterMs;
@@ -85,7 +86,7 @@ function endSteps(engine: MemberEngine, target: ProcessMember, keeper: ServiceCo
       {
         title: sentence(`${engine}/step.kill`, { member, pid }),
         node,
-        effect: endHungEffect(keeper, account, pid),
+        effect: keeper === null ? killEffect(site.settings, pid) : fenceEffect(keeper, account, pid),
         changes: true,
         deadlineMs: endMs,
         preconditions: [sentence(`${engine}/holds.hung`, { member, pid })],
@@ -98,7 +99,7 @@ function endSteps(engine: MemberEngine, target: ProcessMember, keeper: ServiceCo
     {
       title: sentence(`${engine}/step.keepDown`, { member }),
       node,
-      effect: stopEffect(keeper, account, 0),
+      effect: fenceEffect(keeper, account),
       changes: true,
       deadlineMs: stopMs,
       preconditions: [sentence(`${engine}/holds.stopped`, { member })],
@@ -106,4 +107,9 @@ function endSteps(engine: MemberEngine, target: ProcessMember, keeper: ServiceCo
       undo: { kind: "needless", reason: sentence(`${engine}/no-undo.was-stopped`, { member }) },
     },
   ];
+}
+
+/** The host's name for a container's user may be another account's, so only root is sure to be allowed to kill its process. */
+function killEffect({ control, account }: ProcessMember["site"]["settings"], pid: number): Effect {
+  return endHungEffect(null, findContainer(controlOf(control)) === null ? account : "root", pid);
 }

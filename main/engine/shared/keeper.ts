@@ -1,7 +1,10 @@
 import { ParseError, type Probe } from "../../probe/probe";
 import { pairsOf } from "../../probe/parse/key-values";
 import type { Command } from "../../ssh/access";
-import { stopEffect } from "./service";
+import { quote } from "../../ssh/quote";
+import { survivesReboot } from "./control/container-commands";
+import { showUnit } from "./control/systemd";
+import { canFence, fenceCommand } from "./service";
 import { controlOf, type ServiceControl } from "./service-control";
 
 /** What keeps a member's process running, and whether this login may tell it to stop. */
@@ -17,26 +20,33 @@ export interface Keeper {
   readonly mayStop: "yes" | "asks" | "no";
 }
 
-/** One line on whether the login may run the words behind it as root. */
-const mayFunction = `may() { [ "$(id -u)" = 0 ] && { echo may=yes; return; }
- said=$(sudo -n -l "$@" 2>&1) && { echo may=yes; return; }
+/** Prints whether the login may run the arguments after the first as the account `$1`. */
+const mayFunction = `may() { as=$1; shift; case $(id -un) in root|"$as") as=;; esac; [ "$as" ] || { echo may=yes; return; }
+ said=$(sudo -n -l -u "$as" -- "$@" 2>&1) && { echo may=yes; return; }
  case $said in *password*) echo may=asks ;; *) echo may=no ;; esac; }`;
 
-const systemdScript = `${mayFunction}
-systemctl show "$1" -p Restart -p RestartUSec -p ActiveState -p SubState -p UnitFileState
-shift; may "$@"`;
-const otherScript = `${mayFunction}
-shift; may "$@"`;
+const unitProperties = ["Restart", "RestartUSec", "ActiveState", "SubState", "UnitFileState"];
 
-/** Starts a process or two, so only a recovery's looks ask it. */
+/** Starts a process or two, so it runs only for recoveries. */
 export function keeperProbe(control: string): Probe<Keeper> {
   const known = controlOf(control) ?? { kind: "plain", argv: ["unknown"], workingDirectory: "/" };
-  const stop = stopEffect(known, "root", 0);
-  const words = stop.kind === "run" ? stop.command.argv : [];
-  const script = known.kind === "systemd" ? systemdScript : otherScript;
-  const unit = known.kind === "systemd" ? known.unit : "";
-  const command: Command = { argv: ["/bin/sh", "-c", script, "sh", unit, ...words] };
-  return { ask: { kind: "run", command }, parse: (text) => parseKeeper(known.kind, text), asked: "for-recoveries" };
+  const fence = fenceCommand(known, "root", null);
+  const unit = known.kind === "systemd" ? known : known.kind === "container" ? known.container.unit : undefined;
+  const show = unit === undefined ? null : showUnit(unit, unitProperties);
+  const script = `${mayFunction}\n${show === null ? "" : `${quote(show.argv)}\n`}${canFence(known) ? 'may "$@"' : "echo may=no"}`;
+  const words = canFence(known) ? [fence.runAs ?? "", ...fence.argv] : [];
+  const command: Command = {
+    argv: ["/bin/sh", "-c", script, "sh", ...words],
+    ...(show?.runAs !== undefined && { runAs: show.runAs }),
+  };
+  const parse = (text: string): Keeper => {
+    const keeper = parseKeeper(unit === undefined ? known.kind : "systemd", text);
+    if (known.kind !== "container") return keeper;
+    const { container } = known;
+    const neverRestarts = unit === undefined && container.runtime !== "other" && container.restartPolicy === "no";
+    return { ...keeper, startsAtBoot: !survivesReboot(container), ...(neverRestarts && { restartsAfterMs: null }) };
+  };
+  return { ask: { kind: "run", command }, parse, asked: "for-recoveries" };
 }
 
 /**
@@ -54,14 +64,15 @@ export function parseKeeper(kind: ServiceControl["kind"], text: string): Keeper 
   const told = pairsOf(text);
   const mayStop = told.get("may");
   if (mayStop !== "yes" && mayStop !== "asks" && mayStop !== "no") throw new ParseError("who keeps the process", text);
+  const isUnmanaged = kind === "plain" || kind === "script";
   if (kind !== "systemd")
     return {
-      // runit and supervisor wait a second; who starts a plain process again, a script or a line of cron, nobody tells.
-      restartsAfterMs: kind === "plain" ? "unknown" : 1_000,
+      // runit, supervisor and container runtimes wait about a second. A script, cron or a cluster manager may take any time.
+      restartsAfterMs: isUnmanaged || kind === "managed" || kind === "commands" ? "unknown" : 1_000,
       isStarting: false,
-      startsAtBoot: kind !== "plain",
+      startsAtBoot: !isUnmanaged,
       isMasked: false,
-      mayStop: kind === "plain" ? "yes" : mayStop,
+      mayStop: isUnmanaged ? "yes" : mayStop,
     };
   const restart = told.get("Restart");
   if (restart === undefined) throw new ParseError("whether the unit is started again", text);

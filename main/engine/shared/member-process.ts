@@ -2,6 +2,7 @@ import { sentence, type Code, type Sentence } from "../../../contract/sentence";
 import { isSilence, type Reading } from "../../probe/probe";
 import { quote } from "../../ssh/quote";
 import type { OfMember, OfProcess } from "./conditions";
+import { findControlObjections } from "./control/objections";
 import type { Condition, Effect, PlannedSteps, Step } from "../engine";
 import type { MemberEngine } from "./messages";
 import { standstill, type Activity } from "./process-activity";
@@ -139,6 +140,8 @@ export function controlObjections(
 ): readonly Sentence[] {
   const control = controlOf(site.settings.control);
   if (control === null) return [sentence(`${engine}/control-unknown`, { member })];
+  const ruledOut = findControlObjections(control, node);
+  if (ruledOut.length > 0) return ruledOut;
   if (liveness.kind !== "value" && !isUnknown(standing))
     return [sentence(`${engine}/stop-not-seen`, { member, node }), liveness.reason];
   if (control.kind !== "systemd" || keeper?.kind !== "value" || !keeper.value.isMasked) return [];

@@ -2,6 +2,7 @@ import { sentence } from "../../../contract/sentence";
 import { NotThere, ParseError, type Reading } from "../../probe/probe";
 import { countOf } from "../../probe/parse/key-values";
 import { quote } from "../../ssh/quote";
+import { listCommandFragments, ownsProcessScript } from "./control/identity";
 import { controlOf } from "./service-control";
 
 /** Whether a member's process runs, by its host's own word, whatever the service answers. */
@@ -33,18 +34,13 @@ export function livenessScript(wanted: WantedProcess): string {
 /** A script that runs these lines for each such process, with its directory of /proc in `$p`. */
 export function ofEachProcess({ name, words, control }: WantedProcess, script: string): string {
   const kept = controlOf(control);
-  const wanted = kept?.kind === "plain" ? [...words, kept.argv.join("")] : words;
-  const lines = wanted.map(
+  const lines = [...words, ...listCommandFragments(kept)].map(
     (word) => `line=; read -r line <"$p/cmdline"; case $line in *${quote([word])}*) ;; *) continue;; esac`,
   );
-  const unit = kept?.kind === "systemd" ? quote([kept.unit]) : null;
+  const owns = ownsProcessScript(kept, "$p");
   return `for p in /proc/[0-9]*; do
  name=; read -r name <"$p/comm" || continue; [ "$name" = ${quote([name])} ] || continue
-${lines.map((line) => ` ${line}\n`).join("")}${
-    unit === null
-      ? ""
-      : ` own=; while read -r line; do case $line in */${unit}|*/${unit}/*) own=1;; esac; done <"$p/cgroup"; [ "$own" ] || continue\n`
-  } ${script}
+${[...lines, ...(owns === null ? [] : [`${owns} || continue`])].map((line) => ` ${line}\n`).join("")} ${script}
 done 2>/dev/null`;
 }
 

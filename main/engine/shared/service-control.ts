@@ -1,55 +1,78 @@
-/** What starts and stops a member's process on its host. */
-export type ServiceControl =
-  | { readonly kind: "systemd"; readonly unit: string }
-  | { readonly kind: "supervisor"; readonly program: string }
-  /** The service directory `sv` is given. */
-  | { readonly kind: "runit"; readonly directory: string }
-  /** Nobody keeps it: it is started again with the words it was started with, and stopped by a signal. */
-  | { readonly kind: "plain"; readonly argv: readonly [string, ...string[]]; readonly workingDirectory: string };
+import { launchSchema, serviceControlSchema, type DirectControl, type ServiceControl } from "../../../contract/control";
 
-/** As kept in a member's settings and shown to a person: `systemd:redis-server.service`, `plain:["/usr/bin/etcd","--name","e1"] /`. */
+export type { Container, DirectControl, Launch, Manager, ServiceControl, Unit } from "../../../contract/control";
+
+/** The text stored in a member's settings: `systemd:redis-server.service`, `plain:["/usr/bin/etcd"] {…}`, `container:{…}`. */
 export function controlText(control: ServiceControl): string {
+  const { kind, ...fields } = control;
   switch (control.kind) {
     case "systemd":
-      return `systemd:${control.unit}`;
+      return control.user === undefined && control.remainsActive === undefined
+        ? `systemd:${control.unit}`
+        : `systemd:${JSON.stringify(fields)}`;
     case "supervisor":
       return `supervisor:${control.program}`;
     case "runit":
       return `runit:${control.directory}`;
-    case "plain":
-      return `plain:${JSON.stringify(control.argv)} ${control.workingDirectory}`;
+    case "plain": {
+      // The schema drops `kind` and `argv` and puts `workingDirectory` first, where the parser looks for it.
+      const launch = launchSchema.parse(control);
+      const isBare = Object.keys(launch).length === 1;
+      return `plain:${JSON.stringify(control.argv)} ${isBare ? launch.workingDirectory : JSON.stringify(launch)}`;
+    }
+    case "script":
+    case "container":
+    case "managed":
+    case "commands":
+      return `${kind}:${JSON.stringify(fields)}`;
   }
 }
 
-/** Null for a text that names no control. */
+/** Parses a stored control text. Returns null if the text names no control. */
 export function controlOf(text: string): ServiceControl | null {
-  const found = /^(systemd|supervisor|runit|plain):(.+)$/s.exec(text);
-  const [, kind, rest] = found ?? [];
+  const [, kind, rest] = /^([a-z]+):(.+)$/s.exec(text) ?? [];
   if (rest === undefined) return null;
-  switch (kind) {
-    case "systemd":
-      return { kind, unit: rest };
-    case "supervisor":
-      return { kind, program: rest };
-    case "runit":
-      return { kind, directory: rest };
-    default:
-      return plainOf(rest);
-  }
-}
-
-function plainOf(text: string): ServiceControl | null {
-  const end = text.lastIndexOf("] ");
-  if (end < 0) return null;
+  if (kind === "supervisor") return { kind, program: rest };
+  if (kind === "runit") return { kind, directory: rest };
+  if (kind === "systemd" && !rest.startsWith("{")) return { kind, unit: rest };
   try {
-    const argv: unknown = JSON.parse(text.slice(0, end + 1));
-    if (!Array.isArray(argv) || !argv.every((word) => typeof word === "string")) return null;
-    const [program, ...rest] = argv;
-    return program === undefined
-      ? null
-      : { kind: "plain", argv: [program, ...rest], workingDirectory: text.slice(end + 2) };
+    const fields = kind === "plain" ? parsePlain(rest) : (JSON.parse(rest) as object);
+    return serviceControlSchema.safeParse({ ...fields, kind }).data ?? null;
   } catch (error) {
     if (error instanceof SyntaxError) return null;
     throw error;
   }
+}
+
+function parsePlain(text: string): object {
+  const launchAt = text.indexOf('] {"workingDirectory":');
+  const end = launchAt >= 0 ? launchAt : text.lastIndexOf("] ");
+  const rest = text.slice(end + 2);
+  const launch = launchAt >= 0 ? (JSON.parse(rest) as object) : { workingDirectory: rest };
+  return { ...launch, argv: JSON.parse(text.slice(0, end + 1)) as unknown };
+}
+
+/** Returns what discovery found, below the operator's commands and a cluster manager. */
+export function findDirectControl(control: ServiceControl | null): DirectControl | null {
+  return control?.kind === "commands" || control?.kind === "managed" ? findDirectControl(control.found) : control;
+}
+
+/** The settings that every engine with a `control` setting gets for the operator's own commands. */
+export const commandSettings = {
+  stopCommand: { kind: "text", default: "" },
+  startCommand: { kind: "text", default: "" },
+  commandAccount: { kind: "text", default: "" },
+} as const;
+
+/** Folds the operator's commands into the control text, so that engines need not know about them. */
+export function applyOperatorCommands(control: string, settings: Readonly<Record<string, unknown>>): string {
+  const read = (name: keyof typeof commandSettings): string => {
+    const value = settings[name];
+    return typeof value === "string" ? value.trim() : "";
+  };
+  const [stop, start] = [read("stopCommand"), read("startCommand")];
+  if (stop === "" && start === "") return control;
+  const stored = controlOf(control);
+  const found = stored?.kind === "commands" ? stored.found : stored;
+  return controlText({ kind: "commands", stop, start, runAs: read("commandAccount"), found });
 }

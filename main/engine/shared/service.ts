@@ -1,68 +1,161 @@
-import type { Effect } from "../engine";
-import type { ServiceControl } from "./service-control";
+import type { Command } from "../../ssh/access";
+import type { ControlAct, Effect } from "../engine";
+import { fenceContainer, startContainer, stopContainer } from "./control/container-commands";
+import { launchCommand, terminateCommand } from "./control/launch-commands";
+import { isGeneralUnit, systemctl, unitScript } from "./control/systemd";
+import { controlText, type ServiceControl } from "./service-control";
 
-/** The command that starts the stopped service. A plain one is cut off from the login, or it would end with it. */
+type Commands = Extract<ServiceControl, { kind: "commands" }>;
+
+/** Tags a command as the stop or start of a member. The planner verifies every tagged command on its host. */
+export function controlEffect(
+  command: Command,
+  act: ControlAct,
+  control: ServiceControl,
+  account: string,
+  pid = 0,
+): Effect {
+  return { kind: "run", command, controls: { act, control: controlText(control), account, pid } };
+}
+
 export function startEffect(control: ServiceControl, account: string): Effect {
-  switch (control.kind) {
-    case "systemd":
-      return asRoot("systemctl", "start", control.unit);
-    case "supervisor":
-      return asRoot("supervisorctl", "start", control.program);
-    case "runit":
-      return asRoot("sv", "start", control.directory);
-    case "plain": {
-      const script = 'cd "$1" && shift && setsid "$@" </dev/null >/dev/null 2>&1 &';
-      return run(account, "/bin/sh", "-c", script, "sh", control.workingDirectory, ...control.argv);
-    }
-  }
+  return controlEffect(startCommand(control, account), "start", control, account);
 }
 
-/** The command that stops the running service in its own orderly way. */
+/** Stops the server in its own orderly way. `pid` is 0 if it is not known. */
 export function stopEffect(control: ServiceControl, account: string, pid: number): Effect {
-  switch (control.kind) {
-    case "systemd":
-      return asRoot("systemctl", "stop", control.unit);
-    case "supervisor":
-      return asRoot("supervisorctl", "stop", control.program);
-    case "runit":
-      return asRoot("sv", "stop", control.directory);
-    case "plain":
-      return run(account, "kill", "-TERM", String(pid));
-  }
+  return controlEffect(stopCommand(control, account, pid), "stop", control, account, pid);
 }
 
-/** Ends the process whose number is the script's argument `at`, and its children: stuck as they are, they would outlive it. */
-const endWithChildren = (at: 1 | 2): string => `kill -KILL "$${at}" $(cat "/proc/$${at}/task/$${at}/children")`;
+/** Keeps a replaced server down. `hungPid` is its process if it still runs. `startEffect` reverses the fence. */
+export function fenceEffect(control: ServiceControl, account: string, hungPid: number | null = null): Effect {
+  return controlEffect(fenceCommand(control, account, hungPid), "fence", control, account, hungPid ?? 0);
+}
 
-/**
- * The command that ends a process that has stopped answering and would not end by being asked. Its keeper is told to stop it first, or
- * would start it again at once; without one the process is ended and nothing more.
- */
+/** Kills a process that no longer responds. Its service manager is stopped first, or it would restart the process. */
 export function endHungEffect(control: ServiceControl | null, account: string, pid: number): Effect {
+  return control === null
+    ? { kind: "run", command: { argv: killArguments(pid), runAs: account } }
+    : controlEffect(killCommand(control, account, pid), "kill", control, account, pid);
+}
+
+/** True if the control has a service manager, or a command of the operator, that can be asked to keep the server down. */
+export function canFence(control: ServiceControl | null): control is ServiceControl {
   switch (control?.kind) {
     case "systemd":
-      return asRoot(
-        ...shell(`systemctl stop --no-block "$1"; ${endWithChildren(2)}; systemctl stop "$1"`, control.unit, pid),
-      );
+      return !isGeneralUnit(control.unit);
     case "supervisor":
-      // A stop that is waited for ends it with SIGKILL after `stopwaitsecs`; the kill spares that time.
-      return asRoot(...shell(`supervisorctl stop "$1" & sleep 1; ${endWithChildren(2)}; wait`, control.program, pid));
     case "runit":
-      return asRoot(...shell(`sv -w 0 down "$1"; ${endWithChildren(2)}; sv -w 7 down "$1"`, control.directory, pid));
+      return true;
+    case "container":
+      // A container that is removed when it stops has nothing left to fence.
+      return (
+        control.container.runtime !== "other" &&
+        (control.container.unit !== undefined || !control.container.isRemovedOnStop)
+      );
+    case "commands":
+      return control.stop !== "";
     case "plain":
+    case "script":
+    case "managed":
     case undefined:
-      return run(account, "/bin/sh", "-c", endWithChildren(1), "sh", String(pid));
+      return false;
   }
 }
 
-function shell(script: string, name: string, pid: number): readonly [string, ...string[]] {
-  return ["/bin/sh", "-c", script, "sh", name, String(pid)];
+/** Stands in for a command that does not exist. The planner refuses the plan before it is shown. */
+const refused: Command = { argv: ["false"] };
+
+export function startCommand(control: ServiceControl, account: string): Command {
+  switch (control.kind) {
+    case "systemd":
+      return systemctl(control, control.remainsActive ? "restart" : "start", control.unit);
+    case "supervisor":
+      return { argv: ["supervisorctl", "start", control.program], runAs: "root" };
+    case "runit":
+      return { argv: ["sv", "start", control.directory], runAs: "root" };
+    case "plain":
+    case "script":
+      return launchCommand(control, account);
+    case "container":
+      return startContainer(control.container);
+    case "commands":
+      return operatorCommand(control, control.start, account);
+    case "managed":
+      return refused;
+  }
 }
 
-function asRoot(...argv: readonly [string, ...string[]]): Effect {
-  return run("root", ...argv);
+function stopCommand(control: ServiceControl, account: string, pid: number): Command {
+  switch (control.kind) {
+    case "systemd":
+      return systemctl(control, "stop", control.unit);
+    case "supervisor":
+      return { argv: ["supervisorctl", "stop", control.program], runAs: "root" };
+    case "runit":
+      return { argv: ["sv", "stop", control.directory], runAs: "root" };
+    case "plain":
+    case "script":
+      return terminateCommand(control, account, pid);
+    case "container":
+      return stopContainer(control.container, false);
+    case "commands":
+      return operatorCommand(control, control.stop, account);
+    case "managed":
+      return refused;
+  }
 }
 
-function run(runAs: string, ...argv: readonly [string, ...string[]]): Effect {
-  return { kind: "run", command: { argv, runAs } };
+export function fenceCommand(control: ServiceControl, account: string, hungPid: number | null): Command {
+  if (control.kind === "container") return fenceContainer(control.container, hungPid !== null);
+  return hungPid === null ? stopCommand(control, account, 0) : killCommand(control, account, hungPid);
+}
+
+/** Kills the process whose ID is the script's argument `at`, and its children, which would otherwise outlive it. */
+const killWithChildren = (at: 1 | 2): string => `kill -KILL "$${at}" $(cat "/proc/$${at}/task/$${at}/children")`;
+
+function killArguments(pid: number): Command["argv"] {
+  return ["/bin/sh", "-c", killWithChildren(1), "sh", String(pid)];
+}
+
+function killCommand(control: ServiceControl, account: string, pid: number): Command {
+  const shell = (script: string, name: string, runAs = "root"): Command => ({
+    argv: ["/bin/sh", "-c", script, "sh", name, String(pid)],
+    runAs,
+  });
+  switch (control.kind) {
+    case "systemd":
+      return unitScript(control, `ctl stop --no-block "$1"; ${killWithChildren(2)}; ctl stop "$1"`, String(pid));
+    case "supervisor":
+      // supervisor sends SIGKILL only after `stopwaitsecs`; the kill saves that time.
+      return shell(`supervisorctl stop "$1" & sleep 1; ${killWithChildren(2)}; wait`, control.program);
+    case "runit":
+      return shell(`sv -w 0 down "$1"; ${killWithChildren(2)}; sv -w 7 down "$1"`, control.directory);
+    case "plain":
+    case "script":
+      return terminateCommand(control, account, pid, killArguments(pid));
+    case "container":
+      return stopContainer(control.container, true);
+    case "commands":
+      return shell(
+        `/bin/sh -c "$1" & sleep 1; ${killWithChildren(2)}; wait`,
+        control.stop,
+        chooseAccount(control, account),
+      );
+    case "managed":
+      return refused;
+  }
+}
+
+/** A server that was started by hand must not be started as root, which would leave files that its own account cannot write. */
+export function chooseAccount({ runAs, found }: Commands, account: string): string {
+  if (runAs !== "") return runAs;
+  return found === null || found.kind === "plain" || found.kind === "script" ? account : "root";
+}
+
+/** A command without shell syntax runs directly, so that a sudoers line can name it. */
+function operatorCommand(control: Commands, line: string, account: string): Command {
+  const [program = "", ...words] = line.split(/ +/);
+  const isSimple = /^[\w@%+:,./= -]+$/.test(line) && !program.includes("=");
+  return { argv: isSimple ? [program, ...words] : ["/bin/sh", "-c", line], runAs: chooseAccount(control, account) };
 }

@@ -1,0 +1,110 @@
+import { z } from "zod";
+
+const argvSchema = z.tuple([z.string()], z.string()).readonly();
+const wordsSchema = z.array(z.string()).readonly();
+const variableSchema = z.string().regex(/^[A-Za-z_]\w*$/);
+
+export const unitSchema = z.object({
+  unit: z.string(),
+  /** The account whose user manager has the unit. Absent for a system unit. */
+  user: z.object({ account: z.string(), uid: z.number().int() }).optional(),
+  /** The unit stays active after its process exits (`RemainAfterExit`), so `systemctl start` would do nothing. */
+  remainsActive: z.literal(true).optional(),
+});
+export type Unit = z.infer<typeof unitSchema>;
+
+/** The surroundings in which a process was started, for starting it the same way. */
+const launchShape = {
+  /** Empty if it could not be read. */
+  workingDirectory: z.string(),
+  /** Server-related variables that hold no secret. Absent in controls that earlier releases stored. */
+  environment: z.record(variableSchema, z.string()).optional(),
+  /** Names of variables that are not stored. A stop passes their values to the next start on the host. */
+  withheld: z.array(variableSchema).readonly().optional(),
+  /** The withheld variables that the server needs. */
+  required: z.array(variableSchema).readonly().optional(),
+  /** A secret was removed from the arguments, so they cannot be run. */
+  isRedacted: z.literal(true).optional(),
+  /** Files that the account must be able to read before the process is stopped. */
+  files: wordsSchema.optional(),
+  /** Fragments of the command line that identify the process. */
+  match: wordsSchema.optional(),
+  /** As in /proc/PID/comm. */
+  processName: z.string().optional(),
+  /** Another process of the same program ran on the host. */
+  hasTwin: z.literal(true).optional(),
+  outputFile: z.string().optional(),
+  umask: z.string().optional(),
+  maxOpenFiles: z.number().int().optional(),
+};
+export const launchSchema = z.object(launchShape);
+export type Launch = z.infer<typeof launchSchema>;
+
+export const containerSchema = z.object({
+  /** `other`: the runtime is neither Docker nor Podman, or it could not be queried. */
+  runtime: z.enum(["docker", "podman", "other"]),
+  id: z.string(),
+  name: z.string(),
+  image: z.string(),
+  /** The account that runs the runtime's commands; empty for the login itself. */
+  runAs: z.string(),
+  /** The owner's uid under a rootless runtime. */
+  ownerUid: z.number().int().optional(),
+  /** `uid:gid` of the server inside the container. */
+  user: z.string(),
+  /** The systemd unit that runs the container. */
+  unit: unitSchema.optional(),
+  restartPolicy: z.string(),
+  /** Podman before 5.1 cannot change the restart policy of an existing container. */
+  canUpdatePolicy: z.boolean(),
+  isRemovedOnStop: z.boolean(),
+  composeProject: z.string(),
+  mounts: z.array(z.object({ source: z.string(), destination: z.string(), isWritable: z.boolean() })).readonly(),
+  /** Fragments of /proc/PID/mountinfo that identify the container after it was recreated under another ID. */
+  mountMarks: wordsSchema,
+  networkMode: z.string(),
+  /** Empty on the host's network. */
+  address: z.string(),
+  ports: z.array(z.object({ port: z.number(), host: z.string(), hostPort: z.number() })).readonly(),
+});
+export type Container = z.infer<typeof containerSchema>;
+
+export const managerSchema = z.enum(["Kubernetes", "Pacemaker", "Ambari", "Cloudera Manager", "Docker Swarm"]);
+export type Manager = z.infer<typeof managerSchema>;
+
+const directSchema = z.discriminatedUnion("kind", [
+  unitSchema.extend({ kind: z.literal("systemd") }),
+  z.object({ kind: z.literal("supervisor"), program: z.string() }),
+  z.object({ kind: z.literal("runit"), directory: z.string() }),
+  // No service manager: the process is started with its own arguments and stopped by a signal.
+  z.object({ kind: z.literal("plain"), argv: argvSchema, ...launchShape }),
+  // The vendor's script. Without `stop` the process is stopped by a signal.
+  z.object({
+    kind: z.literal("script"),
+    start: argvSchema,
+    stop: argvSchema.nullable(),
+    foreground: z.literal(true).optional(),
+    ...launchShape,
+  }),
+  z.object({ kind: z.literal("container"), container: containerSchema }),
+]);
+/** A way to control a process that discovery can find and Evenkeel can use. */
+export type DirectControl = z.infer<typeof directSchema>;
+
+const managedSchema = z.object({ kind: z.literal("managed"), manager: managerSchema, found: directSchema });
+
+export const serviceControlSchema = z.union([
+  directSchema,
+  managedSchema,
+  // Entered by the operator. `found` still identifies the process, its container and its logs.
+  z.object({
+    kind: z.literal("commands"),
+    stop: z.string(),
+    start: z.string(),
+    /** Empty for the default account. */
+    runAs: z.string(),
+    found: z.union([directSchema, managedSchema]).nullable(),
+  }),
+]);
+/** How a member's process is stopped and started on its host. */
+export type ServiceControl = z.infer<typeof serviceControlSchema>;

@@ -1,0 +1,192 @@
+import type { Sentence } from "../../contract/sentence";
+import { describeMissingRights, runIfAllowed } from "../engine/shared/control/host-access";
+import { runtimeCommand } from "../engine/shared/control/container";
+import { inspectCommand, parseInspection, type Inspection } from "../engine/shared/control/inspect-container";
+import { listAncestors } from "../engine/shared/control/process-table";
+import { isGeneralUnit } from "../engine/shared/control/systemd";
+import type { Container, Manager, Unit } from "../engine/shared/service-control";
+import type { Limits, NodeAccess } from "../ssh/access";
+import { findCgroupUnit, type HostFacts } from "./processes-control";
+import type { ListedProcess, Listing } from "./processes-listing";
+
+const limits: Limits = { deadlineMs: 30_000, maxBytes: 1 << 20 };
+
+type Runtime = Pick<Container, "runtime" | "runAs" | "ownerUid">;
+
+interface Inspected {
+  readonly runtime: Runtime;
+  readonly inspection: Inspection;
+  readonly canUpdatePolicy: boolean;
+  readonly unit: Unit | null;
+}
+
+/** Asks Docker or Podman about the container of each listed process that runs in one. Throws SshError. */
+export async function inspectContainers(
+  access: NodeAccess,
+  listing: Listing,
+): Promise<{ readonly containers: HostFacts["containers"]; readonly problems: readonly Sentence[] }> {
+  const contained = listing.processes.filter(({ isInContainer }) => isInContainer);
+  const byId = new Map(contained.map((process) => [process.containerId, process]));
+  const answers = new Map(
+    await Promise.all([...byId].map(async ([id, process]) => [id, await inspect(access, process, listing)] as const)),
+  );
+  const entries = contained.map((process) => {
+    const answer = answers.get(process.containerId) ?? null;
+    const inspected = answer !== null && "inspection" in answer ? answer : null;
+    const manager = findManager(process, inspected?.inspection);
+    return [process.pid, { container: describeContainer(process, listing, inspected), manager }] as const;
+  });
+  const problems = [...answers.values()].flatMap((answer) => (answer !== null && "code" in answer ? [answer] : []));
+  return { containers: new Map(entries), problems };
+}
+
+function findManager({ cgroups, all }: ListedProcess, inspection?: Inspection): Manager | null {
+  const isPod = [...cgroups, ...all("mount")].some((line) => /kubepods|\/pods\/[\w-]+\/(etc-hosts|volumes)/.test(line));
+  if (isPod || inspection?.isPod === true) return "Kubernetes";
+  if (inspection?.isSwarmTask === true) return "Docker Swarm";
+  // Pacemaker names the containers of a bundle BUNDLE-docker-N or BUNDLE-podman-N.
+  return /-bundle-(docker|podman)-\d+$/.test(inspection?.name ?? "") ? "Pacemaker" : null;
+}
+
+/** Returns the missing rights if sudo stands in the way, and null if no runtime knows the container. */
+async function inspect(
+  access: NodeAccess,
+  process: ListedProcess,
+  listing: Listing,
+): Promise<Inspected | Sentence | null> {
+  if (process.containerId === "") return null;
+  const ancestors = listAncestors(listing.table, process.pid);
+  const conmon = ancestors.find(({ name }) => name === "conmon");
+  const groups = [...process.cgroups, conmon?.cgroup ?? ""].join("\n");
+  if (groups.includes("kubepods") && !groups.includes("docker")) return null;
+  const name = conmon !== undefined || groups.includes("libpod") ? "podman" : "docker";
+  const owner = await findOwner(access, ancestors.find(({ name }) => /^(conmon|containerd-shim)/.test(name))?.pid);
+  // A member of the group `docker` needs no sudo.
+  const candidates: readonly Runtime[] =
+    owner === null
+      ? [...(name === "docker" && !isRootLogin(access) ? [""] : []), "root"].map((runAs) => ({ runtime: name, runAs }))
+      : [{ runtime: name, runAs: owner.account, ownerUid: owner.uid }];
+  for (const runtime of candidates) {
+    const command = inspectCommand(runtime, process.containerId);
+    const output = await runIfAllowed(access, command, limits);
+    if (output === null) return describeMissingRights(access, [command]);
+    const inspection = parseInspection(output.stdout);
+    if (inspection === null) continue;
+    const help =
+      name === "podman" ? await access.run({ argv: runtimeCommand(runtime, "update", "--help").argv }, limits) : null;
+    return {
+      runtime,
+      inspection,
+      canUpdatePolicy: help === null || help.stdout.includes("--restart"),
+      unit: await findUnit(access, inspection, listing, conmon?.cgroup ?? "", owner?.account ?? ""),
+    };
+  }
+  return null;
+}
+
+function isRootLogin(access: NodeAccess): boolean {
+  const state = access.state();
+  return state.state === "ready" && state.isRoot;
+}
+
+/** Returns the account of a rootless runtime, by the process that monitors the container. */
+async function findOwner(
+  access: NodeAccess,
+  monitorPid?: number,
+): Promise<{ readonly account: string; readonly uid: number } | null> {
+  if (monitorPid === undefined) return null;
+  const { stdout } = await access.run({ argv: ["stat", "-c", "%u %U", `/proc/${monitorPid}`] }, limits);
+  const [uid = "0", account = ""] = stdout.trim().split(" ");
+  return Number(uid) > 0 ? { account, uid: Number(uid) } : null;
+}
+
+/** Prints those of the client processes `$2…` that run or start the container `$1`. Their other arguments may hold secrets. */
+const clientScript = `name=$1; shift
+for pid; do words=$(tr '\\0' '\\n' <"/proc/$pid/cmdline") || continue
+ printf '%s\\n' "$words" | grep -qxE 'run|start' && printf '%s\\n' "$words" | grep -qxF -e "$name" -e "--name=$name" && echo "$pid"
+done 2>/dev/null; exit 0`;
+
+/** Finds the unit that runs this one container. A unit that runs a whole Compose project is not the container's own. */
+async function findUnit(
+  access: NodeAccess,
+  { name, systemdUnit, composeProject }: Inspection,
+  { table }: Listing,
+  conmonCgroup: string,
+  account: string,
+): Promise<Unit | null> {
+  if (composeProject !== "") return null;
+  const clients = table.filter((row) => /^(docker|podman)$/.test(row.name) && row.cgroup.includes(".service"));
+  const argv = ["/bin/sh", "-c", clientScript, "sh", name, ...clients.map(({ pid }) => String(pid))] as const;
+  const pids = clients.length === 0 ? [] : (await access.run({ argv }, limits)).stdout.split("\n").map(Number);
+  const cgroups = [...clients.filter(({ pid }) => pids.includes(pid)).map(({ cgroup }) => cgroup), conmonCgroup];
+  const units = cgroups.flatMap((cgroup) => findCgroupUnit(cgroup, account) ?? []);
+  const isOnlyContainer = ({ unit }: Unit): boolean =>
+    ["docker", "conmon"].every(
+      (program) => table.filter((row) => row.name === program && `${row.cgroup}/`.includes(`/${unit}/`)).length <= 1,
+    );
+  const own = units.find((unit) => !isGeneralUnit(unit.unit) && isOnlyContainer(unit));
+  return own ?? (systemdUnit !== "" && account === "" && units.length === 0 ? { unit: systemdUnit } : null);
+}
+
+function listMountMarks({ all }: ListedProcess): readonly string[] {
+  // The runtime mounts these files from a directory that is named after the container or its pod.
+  const isPerContainer = /[0-9a-f]{64}|\/pods\/[\w-]+\/| \/etc\/(hosts|hostname|resolv\.conf)$| \/run\//;
+  return all("mount").flatMap((line) => (line.startsWith("rw ") && !isPerContainer.test(line) ? [line.slice(3)] : []));
+}
+
+/** Maps the server's uid or gid on the host to the one inside a user namespace. */
+function findInnerUser(process: ListedProcess): string {
+  const map = (word: "Uid" | "Gid"): number => {
+    const outer = Number(process.one(`${word}:`));
+    const ranges = process.all(`${word}-map`).map((line) => line.trim().split(/\s+/).map(Number));
+    const [inner = 0, first = 0] =
+      ranges.find(([, from = 0, count = 0]) => outer >= from && outer < from + count) ?? [];
+    return outer - first + inner;
+  };
+  return `${map("Uid")}:${map("Gid")}`;
+}
+
+function describeContainer(process: ListedProcess, listing: Listing, inspected: Inspected | null): Container {
+  const marks = listMountMarks(process);
+  const hasLookalike = listing.processes.some(
+    (other) =>
+      other.name === process.name &&
+      other.containerId !== process.containerId &&
+      marks.every((mark) => listMountMarks(other).includes(mark)),
+  );
+  const identity = { user: findInnerUser(process), mountMarks: hasLookalike ? [] : marks };
+  if (inspected === null)
+    return {
+      runtime: "other",
+      id: process.containerId,
+      name: process.containerId.slice(0, 12),
+      image: "",
+      runAs: "root",
+      ...identity,
+      restartPolicy: "no",
+      canUpdatePolicy: false,
+      isRemovedOnStop: false,
+      composeProject: "",
+      mounts: [],
+      networkMode: "",
+      address:
+        process.all("address").find((one) => !one.startsWith("127.") && !listing.hostAddresses.includes(one)) ?? "",
+      ports: [],
+    };
+  const { runtime, canUpdatePolicy, unit } = inspected;
+  const { id, name, image, restartPolicy, isRemovedOnStop, composeProject, mounts, networkMode, address, ports } =
+    inspected.inspection;
+  const described = {
+    id,
+    name,
+    image,
+    restartPolicy,
+    isRemovedOnStop,
+    composeProject,
+    mounts,
+    networkMode,
+    address,
+    ports,
+  };
+  return { ...runtime, ...described, ...identity, canUpdatePolicy, ...(unit !== null && { unit }) };
+}

@@ -1,0 +1,156 @@
+import type { HostProcess } from "../engine/engine";
+import { redactArguments, removedMark } from "../engine/shared/control/launch";
+import { findBystanders, listAncestors, listUnitProcesses } from "../engine/shared/control/process-table";
+import { findUnitManager, hasPacemakerDropIn, isGeneralUnit } from "../engine/shared/control/systemd";
+import type { Container, DirectControl, Manager, Unit } from "../engine/shared/service-control";
+import type { ListedProcess, Listing } from "./processes-listing";
+
+/** What systemd and the container runtimes report about the listed processes. */
+export interface HostFacts {
+  /** Properties by `nameUnit`. */
+  readonly units: ReadonlyMap<string, ReadonlyMap<string, string>>;
+  /** By process ID. */
+  readonly containers: ReadonlyMap<number, { readonly container: Container; readonly manager: Manager | null }>;
+}
+
+export function nameUnit({ unit, user }: Unit): string {
+  return `${user?.uid ?? "system"}/${unit}`;
+}
+
+/** Names the innermost service of a control group, such as `0::/user.slice/user-1000.slice/user@1000.service/app.slice/x.service`. */
+export function findCgroupUnit(cgroup: string, account: string): Unit | null {
+  const unit = cgroup.split("/").findLast((part) => part.endsWith(".service"));
+  if (unit === undefined) return null;
+  const uid = /\/user@(\d+)\.service\/.*\.service/.exec(cgroup)?.[1];
+  return { unit, ...(uid !== undefined && { user: { account, uid: Number(uid) } }) };
+}
+
+function listUnits({ cgroups, account }: ListedProcess): readonly Unit[] {
+  const tracked = cgroups.filter((line) => /^0::|:name=systemd:/.test(line));
+  return tracked.flatMap((line) => findCgroupUnit(line, account) ?? []);
+}
+
+/** Returns the unit that may be the process's own. Whether it is depends on the unit's other processes. */
+export function findUnit(process: ListedProcess): Unit | null {
+  return process.isInContainer ? null : (listUnits(process).find(({ unit }) => !isGeneralUnit(unit)) ?? null);
+}
+
+/** Decides how a process is controlled. */
+export function describeProcess(process: ListedProcess, listing: Listing, facts: HostFacts): HostProcess {
+  const { pid, parentPid, name, argv, account, workingDirectory, namespacePid, environment } = process;
+  const contained = facts.containers.get(pid);
+  const found =
+    contained === undefined ? findHostControl(process, listing, facts) : describeContainer(contained.container, facts);
+  const manager = contained === undefined ? findManager(process, listing, facts) : contained.manager;
+  return {
+    pid,
+    parentPid,
+    name,
+    argv,
+    // A container's user often has no account on the host.
+    account: contained !== undefined && account === "UNKNOWN" ? "root" : account,
+    program: process.one("program"),
+    workingDirectory,
+    outputFile: findOutputFile(process),
+    service: manager === null ? found : { kind: "managed", manager, found },
+    root: contained === undefined ? "" : `/proc/${pid}/root`,
+    namespacePid,
+    environment,
+    container: found.kind === "container" ? found.container : null,
+  };
+}
+
+/** A pipe, a socket or a deleted file cannot be read later. */
+function findOutputFile(process: ListedProcess): string {
+  const output = process.one("output");
+  return output.startsWith("/") && !output.startsWith("/dev/") && !output.endsWith(" (deleted)") ? output : "";
+}
+
+function completeUnit(unit: Unit, { units }: HostFacts): Unit {
+  return { ...unit, ...(units.get(nameUnit(unit))?.get("RemainAfterExit") === "yes" && { remainsActive: true }) };
+}
+
+function describeContainer(container: Container, facts: HostFacts): DirectControl {
+  const { unit } = container;
+  return {
+    kind: "container",
+    container: unit === undefined ? container : { ...container, unit: completeUnit(unit, facts) },
+  };
+}
+
+function findHostControl(process: ListedProcess, listing: Listing, facts: HostFacts): DirectControl {
+  if (isUnderCloudera(process)) return describeLaunch(process, listing);
+  const supervised = (name: string): string | null =>
+    process.lines.find((line) => line.startsWith(`SUPERVISOR_${name}_NAME=`))?.split("=")[1] ?? null;
+  const program = supervised("PROCESS");
+  if (program !== null) {
+    const group = supervised("GROUP");
+    return { kind: "supervisor", program: group === null || group === program ? program : `${group}:${program}` };
+  }
+  // Without the program's name the control is unknown; it is never the unit of supervisor itself.
+  if (process.one("keeper") === "supervisord") return { kind: "supervisor", program: process.one("supervised") };
+  if (process.one("keeper") === "runsv") return { kind: "runit", directory: process.one("directory") };
+  const unit = findUnit(process);
+  return unit !== null && isOwnUnit(unit, process, listing, facts)
+    ? { kind: "systemd", ...completeUnit(unit, facts) }
+    : describeLaunch(process, listing);
+}
+
+/** A unit is a process's own if stopping it stops no other program. */
+function isOwnUnit(unit: Unit, { pid }: ListedProcess, { table }: Listing, { units }: HostFacts): boolean {
+  const group = listUnitProcesses(table, unit.unit, unit.user?.uid);
+  return findBystanders(group, Number(units.get(nameUnit(unit))?.get("MainPID") ?? 0), pid).length === 0;
+}
+
+function describeLaunch(process: ListedProcess, listing: Listing): DirectControl {
+  const { workingDirectory, environment, withheld, required, name } = process;
+  const { argv, isRedacted } = redactArguments(process.argv);
+  const outputFile = findOutputFile(process);
+  const [umask, maxOpenFiles] = [process.one("Umask:"), Number(process.one("open-files"))];
+  return {
+    kind: "plain",
+    argv,
+    workingDirectory,
+    environment,
+    processName: name,
+    ...(withheld.length > 0 && { withheld }),
+    ...(required.length > 0 && { required }),
+    ...(isRedacted && { isRedacted: true, match: argv.filter((word) => !word.includes(removedMark)) }),
+    ...(hasTwin(process, listing) && { hasTwin: true }),
+    ...(outputFile !== "" && { outputFile }),
+    ...(umask !== "" && { umask }),
+    ...(maxOpenFiles > 0 && { maxOpenFiles }),
+  };
+}
+
+function hasTwin(process: ListedProcess, { processes, table }: Listing): boolean {
+  const findMainClass = ({ argv }: ListedProcess) => argv.find((word) => /^([a-z]\w*\.)+[A-Z]\w*$/.test(word));
+  return processes.some(
+    (other) =>
+      other !== process &&
+      other.name === process.name &&
+      findMainClass(other) === findMainClass(process) &&
+      !table.some(({ pid, isWorker }) => pid === other.pid && isWorker),
+  );
+}
+
+function isUnderCloudera({ argv, workingDirectory, environment }: ListedProcess): boolean {
+  return [workingDirectory, ...argv, ...Object.values(environment)].some((text) =>
+    text.includes("/cloudera-scm-agent/process/"),
+  );
+}
+
+function findManager(process: ListedProcess, { table }: Listing, { units }: HostFacts): Manager | null {
+  const own = listUnits(process);
+  const byUnit = own.map(({ unit }) => findUnitManager(unit)).find((manager) => manager !== null);
+  if (byUnit !== undefined) return byUnit;
+  if (isUnderCloudera(process)) return "Cloudera Manager";
+  const isResource =
+    process.withheld.includes("OCF_RESOURCE_INSTANCE") ||
+    own.some((unit) => hasPacemakerDropIn(units.get(nameUnit(unit))?.get("DropInPaths") ?? "")) ||
+    listAncestors(table, process.pid).some(({ name }) => name.startsWith("pacemaker"));
+  if (isResource) return "Pacemaker";
+  // Ambari starts daemons through `su`, which moves them out of its unit; its stacks have fixed directories.
+  const isFromStack = process.argv.some((word) => /\/usr\/(hdp|hdf|odp|bigtop|iop)\//.test(word));
+  return isFromStack && process.one("agent") === "ambari" ? "Ambari" : null;
+}

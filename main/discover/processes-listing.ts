@@ -1,0 +1,159 @@
+import { redact } from "../../contract/redact";
+import { parseProcessTable, processTableScript, type ProcessRow } from "../engine/shared/control/process-table";
+
+/** Variables that describe a login session or a service manager, not the server. */
+const sessionNames =
+  "_|PWD|OLDPWD|SHLVL|TERM|MAIL|LS_COLORS|PS1|STY|WINDOW|TMUX*|DISPLAY|MOTD_SHOWN|SSH_*|SUDO_*|XDG_*|DBUS_*|LESS*|HIST*|SYSTEMD_*|INVOCATION_ID|JOURNAL_STREAM|NOTIFY_SOCKET";
+/** Only variables that servers are known to read leave the host. Of the others only the name is listed. */
+const serverNames =
+  "PATH|HOME|USER|LOGNAME|SHELL|LANG|LANGUAGE|LC_*|TZ|TMPDIR|LD_*|MALLOC_*|GOMAXPROCS|GOGC|GOMEMLIMIT|PYTHON*|VIRTUAL_ENV|KRB5*|CLASSPATH|JAVA_*|JDK_*|JRE_*|JVM*|JMX*|SERVER_JVMFLAGS|LOG_DIR|MAX_HEAP_SIZE|HEAP_NEWSIZE|LOCAL_JMX|HADOOP_*|HDFS_*|YARN_*|KAFKA_*|CASSANDRA_*|ZOO*|ZK_*|ETCD_*|PATRONI_*|PG*";
+const secretNames = "*PASSWORD|*PASSWD|*PASSPHRASE|*_PASS|*_PW|*SECRET*|*TOKEN|*CREDENTIAL*|*_KEY|*JAAS_CONFIG";
+const secretValues = "*[Pp]assword=*|*PASSWORD=*|*[Pp]asswd=*|*[Ss]ecret=*|*[Tt]oken=*";
+
+/**
+ * Describes the processes with the given names and no others: each costs several short commands, and a host may have thousands.
+ * A newline inside an argument becomes a space, so that a line is an argument. Redis and PostgreSQL overwrite their environment with a
+ * title, and another account's cannot be read, so supervisor itself is asked which program a process is.
+ */
+export const listScript = `
+${processTableScript}
+above() { line=; read -r line <"/proc/$1/stat"; line=\${line##*) }; line=\${line#* }; echo "\${line%% *}"; }
+program() { { supervisorctl status || sudo -n supervisorctl status; } | while read -r name _ _ pid _; do
+ [ "$pid" = "$1," ] && echo "$name"; done; }
+variables() { while IFS= read -r line; do name=\${line%%=*}
+ case $name in ''|"$line"|[0-9]*|*[!A-Za-z0-9_]*|${sessionNames}) continue;;
+  SUPERVISOR_PROCESS_NAME|SUPERVISOR_GROUP_NAME) printf '%s\\n' "$line"; continue;;
+  ETCD_INITIAL_CLUSTER_TOKEN) echo "withheld $name"; continue;;
+  ${serverNames}) ;; *) echo "withheld $name"; continue;; esac
+ case $name in ${secretNames}) echo "required $name"; continue;; esac
+ case $line in ${secretValues}|*://*:*@*) echo "required $name";; *) printf 'variable %s\\n' "$line";; esac
+done; }
+mounts() { while read -r _ _ _ root point options _; do case $root in /|/proc*|/sys*) continue;; esac
+ case $point in /proc*|/sys*|/dev*) ;; *) printf 'mount %s %s %s\\n' "\${options%%,*}" "$root" "$point";; esac; done; }
+addresses() { sed -n '/32 host LOCAL/{x;s/.* /address /p;};h' "$1/net/fib_trie" | sort -u; }
+{ sed 's/^/own-cgroup /' /proc/self/cgroup; addresses /proc/self | sed 's/^/own-/'; } 2>/dev/null
+for p in /proc/[0-9]*; do
+ name=; read -r name <"$p/comm" || continue
+ wanted=; for one in "$@"; do case $name in $one) wanted=1;; esac; done; [ "$wanted" ] || continue
+ parent=$(above "\${p#/proc/}"); [ "$parent" ] || continue
+ echo "process \${p#/proc/} $parent $name"
+ kept=\${p#/proc/}; by=$parent; keeper=
+ while read -r keeper <"/proc/$by/comm"; do
+  case $keeper in runsv|supervisord) break;; esac
+  [ "$by" -gt 1 ] || break; kept=$by; by=$(above "$by")
+ done
+ echo "keeper $keeper"
+ case $keeper in
+  runsv) echo "directory $(readlink "/proc/$by/cwd" || tr '\\0' '\\n' <"/proc/$by/cmdline" | sed -n 2p)";;
+  supervisord) echo "supervised $(program "$kept")";;
+ esac
+ echo "account $(stat -c %U "$p")"; echo "program $(readlink "$p/exe")"; echo "cwd $(readlink "$p/cwd")"; echo "output $(readlink "$p/fd/1")"
+ nested=
+ while read -r word one more; do case $word in Umask:|Uid:|Gid:) echo "$word $one";; NSpid:) echo "$word $one $more"; nested=$more;; esac; done <"$p/status"
+ while read -r _ word _ one _; do [ "$word" != open ] || echo "open-files $one"; done <"$p/limits"
+ while read -r line; do printf 'cgroup %s\\n' "$line"; case $line in *docker*|*libpod*|*kubepods*) nested=1;; esac; done <"$p/cgroup"
+ [ -z "$nested" ] || { mounts <"$p/mountinfo"; addresses "$p"; sed 's/^/Uid-map /' "$p/uid_map"; sed 's/^/Gid-map /' "$p/gid_map"; }
+ [ ! -e /run/ambari-agent/ambari-agent.pid ] || echo "agent ambari"
+ tr '\\n\\0' ' \\n' <"$p/environ" | variables
+ tr '\\n\\0' ' \\n' <"$p/cmdline" | sed 's/^/arg /'
+done 2>/dev/null
+exit 0
+`.trim();
+
+/** One process as the listing script describes it. What the login may not see is empty. */
+export interface ListedProcess {
+  readonly pid: number;
+  readonly parentPid: number;
+  readonly name: string;
+  readonly argv: readonly [string, ...string[]];
+  readonly account: string;
+  readonly workingDirectory: string;
+  readonly cgroups: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  readonly withheld: readonly string[];
+  readonly required: readonly string[];
+  readonly namespacePid: number;
+  readonly isInContainer: boolean;
+  /** Empty if neither its control group nor its mounts name one. */
+  readonly containerId: string;
+  /** Returns the rest of each line that starts with `word`. */
+  all(word: string): readonly string[];
+  one(word: string): string;
+  readonly lines: readonly string[];
+}
+
+export interface Listing {
+  /** /proc is mounted with `hidepid`, so the login sees only its own processes. */
+  readonly isHidden: boolean;
+  readonly table: readonly ProcessRow[];
+  readonly hostAddresses: readonly string[];
+  readonly processes: readonly ListedProcess[];
+}
+
+/**
+ * ```
+ * process 214 1 redis-server
+ * keeper systemd
+ * account redis
+ * cwd /var/lib/redis
+ * NSpid: 214
+ * cgroup 0::/system.slice/redis-server.service
+ * variable LANG=C.UTF-8
+ * arg /usr/bin/redis-server 0.0.0.0:6379 [cluster]
+ * ```
+ * A process that exited while it was read has no arguments and is left out.
+ */
+export function parseListing(text: string): Listing {
+  const blocks = text.split(/^(?=process \d+ \d+ )/m);
+  const head = blocks[0] ?? "";
+  const ownCgroups = head.match(/^own-cgroup .*/gm)?.join("\n") ?? "";
+  return {
+    isHidden: head.startsWith("hidden\n"),
+    table: parseProcessTable(head),
+    hostAddresses: head.match(/(?<=^own-address ).*/gm) ?? [],
+    processes: blocks.flatMap((block) => parseProcess(block.split("\n"), ownCgroups) ?? []),
+  };
+}
+
+function parseProcess(lines: readonly string[], ownCgroups: string): ListedProcess | null {
+  const head = /^process (\d+) (\d+) (.*)$/.exec(lines[0] ?? "");
+  const all = (word: string): readonly string[] =>
+    lines.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1));
+  const one = (word: string): string => all(word)[0] ?? "";
+  const [program, ...words] = all("arg");
+  if (head === null || program === undefined) return null;
+  const variables = all("variable").map((line) => ({ line, name: line.slice(0, line.indexOf("=")) }));
+  const isSecret = ({ line }: { readonly line: string }): boolean => redact(line) !== line;
+  const required = [...all("required"), ...variables.filter(isSecret).map(({ name }) => name)];
+  const pids = one("NSpid:").trim().split(/\s+/);
+  // The host may itself be a container, whose ID every process then has. conmon runs beside its container, not in it.
+  const [byCgroup] = (
+    all("cgroup")
+      .join("\n")
+      .match(/(?<!conmon-)\b[0-9a-f]{64}\b/g) ?? []
+  )
+    .filter((id) => !ownCgroups.includes(id))
+    .reverse();
+  const isNested = pids.length > 1;
+  const byMount = isNested ? /containers\/([0-9a-f]{64})\//.exec(all("mount").join("\n"))?.[1] : undefined;
+  return {
+    pid: Number(head[1]),
+    parentPid: Number(head[2]),
+    name: head[3] ?? "",
+    argv: [program, ...words],
+    account: one("account"),
+    workingDirectory: one("cwd"),
+    cgroups: all("cgroup"),
+    environment: Object.fromEntries(
+      variables.filter((variable) => !isSecret(variable)).map(({ line, name }) => [name, line.slice(name.length + 1)]),
+    ),
+    withheld: [...new Set([...all("withheld"), ...required])].sort(),
+    required,
+    namespacePid: Number(isNested ? pids.at(-1) : head[1]),
+    isInContainer: isNested || byCgroup !== undefined,
+    containerId: byCgroup ?? byMount ?? "",
+    all,
+    one,
+    lines,
+  };
+}

@@ -1,0 +1,95 @@
+import type { Command } from "../../../ssh/access";
+import { isLoopback } from "../loopback";
+import { findDirectControl, type Container, type ServiceControl } from "../service-control";
+
+/** Returns the container in which the member runs, whatever stops and starts it. */
+export function findContainer(control: ServiceControl | null): Container | null {
+  const direct = findDirectControl(control);
+  return direct?.kind === "container" ? direct.container : null;
+}
+
+type Runtime = Pick<Container, "runtime" | "runAs" | "ownerUid">;
+
+/** The words that call the runtime. A rootless runtime finds its state through XDG_RUNTIME_DIR, which sudo does not set. */
+export function runtimeWords({ runtime, ownerUid }: Runtime): Command["argv"] {
+  if (ownerUid === undefined) return [runtime];
+  const directory = `/run/user/${ownerUid}`;
+  const socket = runtime === "docker" ? [`DOCKER_HOST=unix://${directory}/docker.sock`] : [];
+  return ["env", `XDG_RUNTIME_DIR=${directory}`, ...socket, runtime];
+}
+
+export function runtimeCommand(container: Runtime, ...words: readonly string[]): Command {
+  return { argv: [...runtimeWords(container), ...words], ...(container.runAs !== "" && { runAs: container.runAs }) };
+}
+
+/**
+ * Maps a path as the server sees it to the path on the host, which also exists while the container is stopped.
+ * Returns null if the path is not on a mounted volume.
+ */
+export function hostPath(control: ServiceControl | null, path: string): string | null {
+  const container = findContainer(control);
+  if (container === null) return path;
+  const [mount] = container.mounts
+    .filter(({ destination }) => `${path}/`.startsWith(`${destination.replace(/\/$/, "")}/`))
+    .sort((one, other) => other.destination.length - one.destination.length);
+  if (mount === undefined || mount.source === "") return null;
+  return `${mount.source}${path.slice(mount.destination.replace(/\/$/, "").length)}`;
+}
+
+/** Maps an address on which the server listens to the address that its host dials. */
+export function dialAddress(
+  control: ServiceControl | null,
+  host: string,
+  port: number,
+): { readonly host: string; readonly port: number } {
+  const container = findContainer(control);
+  if (container === null) return { host, port };
+  // A published port is preferred because the bridge address can change with each start.
+  const published = container.ports.find((one) => one.port === port);
+  if (published !== undefined) {
+    const isAnywhere = ["", "0.0.0.0", "::"].includes(published.host);
+    return { host: isAnywhere ? "127.0.0.1" : published.host, port: published.hostPort };
+  }
+  const isLocal = isLoopback(host) || ["", "*", "0.0.0.0", "::"].includes(host);
+  return { host: container.address !== "" && isLocal ? container.address : host, port };
+}
+
+/**
+ * Builds the command that runs one of the server's tools as the server's account, with paths as the server sees them.
+ * For a stopped container the tool runs in a temporary container with the same image, volumes and network.
+ */
+export function toolCommand(
+  control: ServiceControl | null,
+  account: string,
+  argv: Command["argv"],
+  state: "running" | "stopped",
+): Command {
+  const container = findContainer(control);
+  if (container === null) return { argv, runAs: account };
+  const { name, user, image, mounts, networkMode, isRemovedOnStop, unit } = container;
+  // Without a known runtime the command fails and says why; it must never run on the host instead.
+  if (container.runtime === "other")
+    return {
+      argv: [
+        "/bin/sh",
+        "-c",
+        'echo "$1 must run in a container that Docker and Podman do not list." >&2; exit 1',
+        "sh",
+        argv[0],
+      ],
+    };
+  if (state === "running") return runtimeCommand(container, "exec", "-i", "-u", user, name, ...argv);
+  const volumes =
+    isRemovedOnStop || unit !== undefined
+      ? mounts
+          .filter(({ source }) => source !== "")
+          .flatMap(({ source, destination, isWritable }) => [
+            "-v",
+            `${source}:${destination}${isWritable ? "" : ":ro"}`,
+          ])
+      : ["--volumes-from", name];
+  const network = networkMode === "" || networkMode === "default" ? [] : ["--network", networkMode];
+  const [program, ...words] = argv;
+  const options = ["--rm", "-i", "-u", user, ...network, ...volumes, "--entrypoint", program];
+  return runtimeCommand(container, "run", ...options, image, ...words);
+}

@@ -1,0 +1,115 @@
+import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { Command, Limits, NodeAccess, Output } from "../../../ssh/access";
+import { quote } from "../../../ssh/quote";
+import { sudoersFor } from "../../../ssh/shell/sudo";
+import type { HostProcess } from "../../engine";
+
+/** Whether sudo lets the login run a command. `asks`: sudo answers only after a password. */
+export type Permission = "yes" | "asks" | "no";
+
+/** `sudo -v` refuses an account without any rule before it asks for a password, which `sudo -l` does not. */
+const mayFunction = `may() { said=$(sudo -n -l "$@" 2>&1) && { echo yes; return; }
+ case $said in *"password is required"*) said=$(sudo -n -v 2>&1);; *"command not found"*) echo yes; return;; esac
+ case $said in *"password is required"*) echo asks;; *) echo no;; esac; }
+command -v sudo >/dev/null || may() { echo no; }`;
+
+const permissionLimits: Limits = { deadlineMs: 20_000, maxBytes: 1 << 16 };
+
+async function readLogin(access: NodeAccess): Promise<{ readonly account: string; readonly isRoot: boolean }> {
+  await access.ready();
+  const state = access.state();
+  return state.state === "ready" ? state : { account: "", isRoot: false };
+}
+
+/** Asks sudo, without running them, whether the login may run these commands. Throws SshError. */
+export async function checkPermissions(
+  access: NodeAccess,
+  commands: readonly Command[],
+): Promise<readonly Permission[]> {
+  const { account, isRoot } = await readLogin(access);
+  const needsSudo = ({ runAs }: Command): boolean => !isRoot && runAs !== undefined && runAs !== account;
+  if (!commands.some(needsSudo)) return commands.map(() => "yes");
+  const lines = commands.map((command) =>
+    needsSudo(command) ? `may ${quote(["-u", command.runAs ?? "root", "--", ...command.argv])}` : "echo yes",
+  );
+  // The script is passed on stdin because an argument holds 128 KiB at most.
+  const stdin = [mayFunction, ...lines.map((line) => `${line} </dev/null`), ""].join("\n");
+  const answers = (await access.run({ argv: ["/bin/sh", "-s"], stdin }, permissionLimits)).stdout.split("\n");
+  // Without an answer the command itself will show whether it is allowed.
+  return commands.map((_, at) => (["yes", "no"] as const).find((known) => known === answers[at]) ?? "asks");
+}
+
+/** Explains that the login may not run these commands, with the sudoers lines that would allow them. */
+export function describeMissingRights(access: NodeAccess, commands: readonly Command[]): Sentence {
+  const state = access.state();
+  const account = state.state === "ready" ? state.account : "";
+  return sentence("control/sudo-missing", {
+    node: access.node,
+    account,
+    sudoers: sudoersFor(account, commands).trim(),
+  });
+}
+
+/** True if sudo declined to run the command. */
+export function wasRefusedBySudo({ ending, stderr }: Output): boolean {
+  const refusal =
+    /^sudo: .*(password|tty)|^Sorry, user |not in the sudoers|not allowed to run this command|no password was/m;
+  return ending.kind === "exited" && ending.code === 1 && refusal.test(stderr);
+}
+
+/** Runs a read-only command as its `runAs` account. Returns null if sudo does not allow that. Throws SshError. */
+export async function runIfAllowed(
+  access: NodeAccess,
+  command: Command,
+  limits: Limits,
+  mayPrompt = true,
+): Promise<Output | null> {
+  const [permission] = await checkPermissions(access, [command]);
+  if (permission === "no" || (permission === "asks" && !mayPrompt)) return null;
+  const output = await access.run(command, limits);
+  return wasRefusedBySudo(output) ? null : output;
+}
+
+/**
+ * Runs a read-only command as `account` if the login may, and otherwise as the login. In that case `problem` has the sudoers line;
+ * report it only if the command then failed to read what it needed. Throws SshError.
+ */
+export async function runElevated(
+  access: NodeAccess,
+  argv: Command["argv"],
+  limits: Limits,
+  account = "root",
+): Promise<{ readonly output: Output; readonly problem: Sentence | null }> {
+  const command = { argv, runAs: account };
+  const output = await runIfAllowed(access, command, limits);
+  if (output !== null) return { output, problem: null };
+  return { output: await access.run({ argv }, limits), problem: describeMissingRights(access, [command]) };
+}
+
+/** Returns the path by which the host reaches a file that the running process knows as `path`. */
+export function processPath({ root = "", workingDirectory, pid }: HostProcess, path: string): string {
+  if (path === "") return "";
+  if (path.startsWith("/")) return `${root}${path}`;
+  return workingDirectory === "" ? `/proc/${pid}/cwd/${path}` : `${root}${workingDirectory.replace(/\/$/, "")}/${path}`;
+}
+
+/** Reads a whole file of a running process, through sudo if the login cannot. Do not use it for files with secrets. Throws SshError. */
+export async function readProcessFile(
+  access: NodeAccess,
+  process: HostProcess,
+  path: string,
+): Promise<{ readonly text: string } | { readonly problem: Sentence }> {
+  const limits: Limits = { deadlineMs: 15_000, maxBytes: 1 << 20 };
+  const argv = ["cat", "--", processPath(process, path)] as const;
+  const asLogin = await access.run({ argv }, limits);
+  const isDenied = asLogin.stderr.includes("Permission denied") || (process.root ?? "") !== "";
+  const { output, problem } =
+    !hasSucceeded(asLogin) && isDenied ? await runElevated(access, argv, limits) : { output: asLogin, problem: null };
+  if (hasSucceeded(output)) return { text: output.stdout };
+  const said = output.stderr.trim() || output.ending.kind;
+  return { problem: problem ?? sentence("control/file-unreadable", { node: access.node, path, said }) };
+}
+
+export function hasSucceeded({ ending }: Output): boolean {
+  return ending.kind === "exited" && ending.code === 0;
+}

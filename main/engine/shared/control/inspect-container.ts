@@ -1,0 +1,100 @@
+import type { Command } from "../../../ssh/access";
+import type { Container } from "../service-control";
+import { runtimeCommand } from "./container";
+
+/** What the runtime reports of a container. The query selects fields so that the environment and the arguments stay on the host. */
+export interface Inspection extends Pick<
+  Container,
+  | "id"
+  | "name"
+  | "image"
+  | "restartPolicy"
+  | "isRemovedOnStop"
+  | "composeProject"
+  | "mounts"
+  | "networkMode"
+  | "address"
+  | "ports"
+> {
+  readonly pid: number;
+  /** `running`, `exited`, `restarting` and so on. */
+  readonly status: string;
+  /** The unit that Podman names in its label. */
+  readonly systemdUnit: string;
+  readonly isPod: boolean;
+  readonly isSwarmTask: boolean;
+}
+
+const label = (name: string): string => `(index .Config.Labels "${name}")`;
+const fields = {
+  id: ".ID",
+  name: ".Name",
+  image: ".Image",
+  pid: ".State.Pid",
+  status: ".State.Status",
+  policy: ".HostConfig.RestartPolicy",
+  autoRemove: ".HostConfig.AutoRemove",
+  networkMode: ".HostConfig.NetworkMode",
+  mounts: ".Mounts",
+  ports: ".NetworkSettings.Ports",
+  networks: ".NetworkSettings.Networks",
+  compose: label("com.docker.compose.project"),
+  unit: label("PODMAN_SYSTEMD_UNIT"),
+  pod: label("io.kubernetes.pod.name"),
+  task: label("com.docker.swarm.task.id"),
+};
+const format = `[${Object.values(fields)
+  .map((field) => `{{json ${field}}}`)
+  .join(",")}]`;
+
+export function inspectCommand(runtime: Parameters<typeof runtimeCommand>[0], nameOrId: string): Command {
+  return runtimeCommand(runtime, "container", "inspect", "--format", format, nameOrId);
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+const asFields = (value: unknown): Fields => (typeof value === "object" && value !== null ? (value as Fields) : {});
+const asList = (value: unknown): readonly Fields[] => Object.values(asFields(value)).map(asFields);
+const asText = (value: unknown): string => (typeof value === "string" ? value : "");
+
+/** Returns null if the text is not the answer to `inspectCommand`. */
+export function parseInspection(text: string): Inspection | null {
+  let values: unknown;
+  try {
+    values = JSON.parse(text);
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+  const read = (name: keyof typeof fields): unknown => asFields(values)[Object.keys(fields).indexOf(name)];
+  if (asText(read("id")) === "") return null;
+  const { Name: policy, MaximumRetryCount: retries } = asFields(read("policy"));
+  const networkMode = asText(read("networkMode"));
+  const addresses = asList(read("networks")).map((network) => asText(network["IPAddress"]));
+  return {
+    id: asText(read("id")),
+    name: asText(read("name")).replace(/^\//, ""),
+    image: asText(read("image")),
+    pid: Number(read("pid")),
+    status: asText(read("status")),
+    restartPolicy: `${asText(policy) || "no"}${policy === "on-failure" && Number(retries) > 0 ? `:${Number(retries)}` : ""}`,
+    isRemovedOnStop: read("autoRemove") === true,
+    networkMode,
+    address: networkMode === "host" ? "" : (addresses.find((address) => address !== "") ?? ""),
+    mounts: asList(read("mounts")).map((mount) => ({
+      source: asText(mount["Source"]),
+      destination: asText(mount["Destination"]),
+      isWritable: mount["RW"] === true,
+    })),
+    ports: Object.entries(asFields(read("ports"))).flatMap(([port, bindings]) =>
+      (port.endsWith("/tcp") ? asList(bindings) : []).map((binding) => ({
+        port: Number.parseInt(port, 10),
+        host: asText(binding["HostIp"]),
+        hostPort: Number(binding["HostPort"]),
+      })),
+    ),
+    composeProject: asText(read("compose")),
+    systemdUnit: asText(read("unit")),
+    isPod: asText(read("pod")) !== "",
+    isSwarmTask: asText(read("task")) !== "",
+  };
+}

@@ -1,0 +1,126 @@
+import type { Command } from "../../../ssh/access";
+import { quote } from "../../../ssh/quote";
+import type { ServiceControl } from "../service-control";
+import { listCommandFragments } from "./identity";
+
+/** A control that Evenkeel starts itself, without a service manager. */
+export type Launched = Extract<ServiceControl, { kind: "plain" | "script" }>;
+
+export function startArguments(control: Launched): Command["argv"] {
+  return control.kind === "plain" ? control.argv : control.start;
+}
+
+/** A process that stays in the foreground is watched this long, which covers a bad option or a missing file. */
+const watchTenths = "15";
+
+/**
+ * Sets `$at` to the prefix of this member's state files: `.out` (first output), `.rc` (exit code), `.from` (size of the output file
+ * before the start) and `.env` (withheld variables). They are in memory and only the account can read them.
+ */
+const locateState = `given=$PATH; PATH=/usr/sbin:/usr/bin:/sbin:/bin; at=/dev/shm/evenkeel.$(id -u)`;
+const createState = `${locateState}
+mkdir -p -m 700 "$at" && [ -O "$at" ] && [ ! -L "$at" ] || { echo "$at belongs to another account or cannot be created" >&2; exit 1; }
+at=$at/$1`;
+const printOutput = `head -c 4096 "$at.out" 2>/dev/null; from=$(cat "$at.from" 2>/dev/null)
+if [ -r "$log" ]; then [ "$(wc -c <"$log")" -gt "\${from:-0}" ] || from=0; tail -c "+$((from + 1))" "$log" | head -c 4096; fi`;
+
+/** Runs in its own session. Output beyond the first 16 KiB is discarded unless the server had an output file. */
+const detachedScript = `at=$1 log=$2 given=$3; shift 3
+run() { (PATH=$given; exec "$@") </dev/null 2>&1; echo $? >"$at.rc"; }
+if [ "$log" ]; then run "$@" >>"$log"; else run "$@" | { dd bs=1 count=16384 of="$at.out" 2>/dev/null; cat >/dev/null; }; fi`;
+
+const startScript = `${createState} log=$3 tenths=$4 detached=$7
+cd "$2" || exit; rm -f "$at.rc" "$at.out" "$at.from"; [ ! -r "$log" ] || wc -c <"$log" >"$at.from"
+[ ! -e "$at.env" ] || while IFS= read -r line; do export "$line"; done <"$at.env"
+umask "$5"; [ -z "$6" ] || ulimit -Sn "$6" || echo "The limit of open files stays at $(ulimit -Sn)."
+shift 7; setsid /bin/sh -c "$detached" sh "$at" "\${tenths:+$log}" "$given" "$@" </dev/null >/dev/null 2>&1 &
+while [ ! -s "$at.rc" ] && [ "$tenths" != 0 ]; do sleep 0.1; tenths=\${tenths:+$((tenths - 1))}; done
+code=$(cat "$at.rc" 2>/dev/null); [ "\${code:-0}" != 0 ] || exit 0
+sleep 0.2; ${printOutput}; exit "$code"`;
+
+/** Names the member's state files. FNV-1a is enough to tell the servers of one account apart. */
+function nameState(control: Launched): string {
+  let hash = 0x811c9dc5;
+  for (const character of [control.workingDirectory, ...startArguments(control)].join("\0"))
+    hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), 0x01000193);
+  return (hash >>> 0).toString(16);
+}
+
+function runScript(control: Launched, account: string, script: string, ...words: readonly string[]): Command {
+  const { environment = {} } = control;
+  const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+  const shell = ["/bin/sh", "-c", script, "sh", nameState(control), ...words] as const;
+  if (variables.length === 0) return { argv: shell, runAs: account };
+  // An environment without PATH is incomplete, because the server overwrote it with its title.
+  return { argv: ["env", ...("PATH" in environment ? ["-i"] : []), ...variables, ...shell], runAs: account };
+}
+
+/** Starts the process detached from the login. If the start fails at once, the command prints the first output and fails too. */
+export function launchCommand(control: Launched, account: string): Command {
+  const { workingDirectory, outputFile = "", umask = "022", maxOpenFiles } = control;
+  const tenths = control.kind === "plain" || control.foreground ? watchTenths : "";
+  const options = [workingDirectory, outputFile, tenths, umask, String(maxOpenFiles ?? "")];
+  return runScript(control, account, startScript, ...options, detachedScript, ...startArguments(control));
+}
+
+/** Saves the variables named in `$3` from process `$2`, so that their values reach the next start without leaving the host. */
+const saveWithheld = `${createState}
+(umask 077; tr '\\n\\0' ' \\n' <"/proc/$2/environ" | grep -E "^($3)=" >"$at.new"; mv "$at.new" "$at.env") || exit; PATH=$given`;
+
+/** Builds the command that stops the process, or that runs `kill` instead for a process that hangs. */
+export function terminateCommand(control: Launched, account: string, pid: number, kill?: Command["argv"]): Command {
+  const vendor = kill === undefined && control.kind === "script" ? control.stop : null;
+  const argv = kill ?? vendor ?? ["kill", "-TERM", String(pid)];
+  const withheld = pid === 0 ? [] : (control.withheld ?? []);
+  if (vendor === null && withheld.length === 0) return { argv, runAs: account };
+  // `kill` is run as the shell's builtin, because minimal hosts have no such program.
+  const run = `${vendor === null ? "" : 'cd "$4" || exit; '}shift 4; "$@"`;
+  const script = withheld.length === 0 ? run : `${saveWithheld}\n${run}`;
+  const surroundings = vendor === null ? { ...control, environment: {} } : control;
+  return runScript(surroundings, account, script, String(pid), withheld.join("|"), control.workingDirectory, ...argv);
+}
+
+const checkScript = `${locateState}
+[ -w /dev/shm ] && { [ ! -e "$at" ] || [ -O "$at" ]; } || echo "unwritable $at"
+[ ! -s "$at/$1.env" ] || echo saved
+[ "$4" = 0 ] || echo "cwd $(readlink "/proc/$4/cwd")"
+[ "$4" = 0 ] || [ -r "/proc/$4/environ" ] || [ ! -e "/proc/$4" ] || echo "owner $(stat -c %U "/proc/$4")"
+[ -z "$3" ] || [ -w "$3" ] || { [ ! -e "$3" ] && [ -w "\${3%/*}/" ]; } || echo "unwritable $3"
+cd "$2" 2>/dev/null || { echo "directory $2"; echo checked; exit; }
+for program in "$5" "$6"; do [ "$program" ] || continue
+ found=$(PATH=$given; command -v "$program") && [ -f "$found" ] && [ -x "$found" ] || echo "program $program"
+done
+shift 6; for file; do [ -r "$file" ] || echo "file $file"; done; echo checked`;
+
+/** Builds the read-only check, run as the server's account, of everything that a start needs. */
+export function launchCheckCommand(control: Launched, account: string, pid: number): Command {
+  const [program, ...words] = startArguments(control);
+  const stopProgram = control.kind === "script" ? (control.stop?.[0] ?? "") : "";
+  const configurations = words.flatMap(
+    (word) => /^(?:--?config(?:[-_]file)?=)?([^-=:][^=:]*\.(?:conf|cfg|ya?ml|properties))$/.exec(word)?.[1] ?? [],
+  );
+  // A vendor's script may resolve a bare file name against a directory of its own.
+  const named = configurations.filter((path) => control.kind === "plain" || path.includes("/"));
+  const files = [...new Set([...(control.files ?? []), ...named])];
+  const options = [control.workingDirectory, control.outputFile ?? "", String(pid), program, stopProgram];
+  return runScript(control, account, checkScript, ...options, ...files);
+}
+
+/** Builds the query that prints `failed` and the first output if the started process has exited. */
+export function launchStatusCommand(control: Launched, account: string): Command {
+  const fragments = listCommandFragments({
+    ...control,
+    ...(control.kind === "plain" && { match: control.match ?? [] }),
+  });
+  const matches = fragments.map((text) => `case $line in *${quote([text])}*) ;; *) continue;; esac; `).join("");
+  const script = `${locateState}/$1 log=$2
+code=$(cat "$at.rc" 2>/dev/null) || exit 0
+if [ "$code" = 0 ]; then [ "$3" ] || exit 0
+ for p in /proc/[0-9]*; do read -r line <"$p/comm" && [ "$line" = "$3" ] && [ -O "$p" ] || continue
+  line=; read -r line <"$p/cmdline"; [ "$line" ] || continue; ${matches}exit 0
+ done 2>/dev/null
+fi
+echo failed; ${printOutput}`;
+  const words = [control.outputFile ?? "", control.processName ?? ""];
+  return runScript({ ...control, environment: {} }, account, script, ...words);
+}

@@ -1,0 +1,87 @@
+import { redact } from "../../../../contract/redact";
+import type { Command } from "../../../ssh/access";
+import type { HostProcess } from "../../engine";
+import type { Launch, ServiceControl } from "../service-control";
+
+type Environment = Readonly<Record<string, string>>;
+
+interface LaunchOptions {
+  /** Replaces the process's current directory, for servers that change it after they start. */
+  readonly workingDirectory?: string;
+  /** Adapts the process's environment, for example to remove what the script itself adds. */
+  readonly environment?: (found: Environment) => Environment;
+  /** Files that the account must be able to read, such as the configuration. */
+  readonly files?: readonly string[];
+  /** Fragments of the server's command line that distinguish it from other processes of the same name. */
+  readonly match?: readonly string[];
+  /** The file that receives the server's first output. */
+  readonly outputFile?: string;
+}
+
+export interface ScriptOptions extends LaunchOptions {
+  readonly start: Command["argv"];
+  /** Without it the process is stopped by SIGTERM. */
+  readonly stop?: Command["argv"];
+  /** The script does not return while the server runs. */
+  readonly foreground?: true;
+}
+
+/** Controls a process through the vendor's script, unless a service manager, a container or a cluster manager controls it. */
+export function scriptControl(process: HostProcess, options: ScriptOptions): ServiceControl {
+  if (process.service.kind !== "plain") return process.service;
+  const start = redactArguments(options.start);
+  const stop = options.stop === undefined ? null : redactArguments(options.stop);
+  return {
+    kind: "script",
+    start: start.argv,
+    stop: stop?.argv ?? null,
+    ...(options.foreground && { foreground: true }),
+    ...mergeLaunch(process.service, options),
+    ...((start.isRedacted || stop?.isRedacted === true) && { isRedacted: true }),
+  };
+}
+
+/** Replaces the arguments of a process that has no service manager, for servers that overwrite theirs with a title. */
+export function plainControl(
+  process: HostProcess,
+  options: LaunchOptions & { readonly argv: Command["argv"] },
+): ServiceControl {
+  if (process.service.kind !== "plain") return process.service;
+  const { argv, isRedacted } = redactArguments(options.argv);
+  return { kind: "plain", argv, ...mergeLaunch(process.service, options), ...(isRedacted && { isRedacted: true }) };
+}
+
+function mergeLaunch(
+  found: Launch,
+  { workingDirectory, environment, files, match, outputFile }: LaunchOptions,
+): Launch {
+  const { withheld, required, processName, hasTwin, umask, maxOpenFiles } = found;
+  return {
+    workingDirectory: workingDirectory ?? found.workingDirectory,
+    environment: environment?.(found.environment ?? {}) ?? found.environment ?? {},
+    withheld,
+    required,
+    files,
+    match,
+    processName,
+    hasTwin,
+    outputFile: outputFile ?? found.outputFile,
+    umask,
+    maxOpenFiles,
+  };
+}
+
+export const removedMark = "[removed]";
+const secretOption = /^--?[\w.-]*(pass(word|wd|phrase)?|secret|masterauth|auth-pass)$/i;
+
+/** Removes secrets from arguments, in both the `--name=value` and the `--name value` form. */
+export function redactArguments(argv: Command["argv"]): {
+  readonly argv: Command["argv"];
+  readonly isRedacted: boolean;
+} {
+  const [program, ...words] = argv;
+  const cleaned = words.map((word, at) =>
+    secretOption.test(argv[at] ?? "") && !word.startsWith("--") ? removedMark : redact(word),
+  );
+  return { argv: [program, ...cleaned], isRedacted: cleaned.some((word, at) => word !== words[at]) };
+}

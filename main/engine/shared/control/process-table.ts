@@ -1,0 +1,99 @@
+/** One process of a host, with only what every account may see of it. */
+export interface ProcessRow {
+  readonly pid: number;
+  readonly parentPid: number;
+  /** Forked by a server for its own work, such as a PostgreSQL backend or a Redis save. */
+  readonly isWorker: boolean;
+  readonly cgroup: string;
+  readonly name: string;
+}
+
+/** Prints one row for each process, using builtins only. Prints `hidden` under `hidepid`. */
+export const processTableScript = `[ -r /proc/1/stat ] || echo hidden
+for p in /proc/[0-9]*; do
+ line=; read -r line <"$p/stat" || continue
+ name=\${line#*\\(}; name=\${name%\\)*}; line=\${line##*\\) }
+ case $line in [ZX]*) continue;; esac
+ line=\${line#* }; parent=\${line%% *} role=- group=
+ case $name in postgres|postmaster|redis-*|valkey-*) line=; read -r line <"$p/cmdline"
+  case $line in "postgres: "*|*redis-rdb-*|*redis-aof-*|*redis-module-*|*valkey-rdb-*|*valkey-aof-*|*valkey-module-*) role=worker;; esac;;
+ esac
+ while read -r line; do case $line in *:name=systemd:*) group=\${line#*:*:}; break;; 0::*) group=\${line#0::};; esac; done <"$p/cgroup"
+ printf 'row\\t%s\\t%s\\t%s\\t%s\\t%s\\n' "\${p#/proc/}" "$parent" "$role" "$group" "$name"
+done 2>/dev/null`;
+
+/** Parses tab-separated lines such as `row 214 1 - /system.slice/etcd.service etcd`. */
+export function parseProcessTable(text: string): readonly ProcessRow[] {
+  return text.split("\n").flatMap((line) => {
+    const [word, pid, parentPid, role, cgroup = "", name = ""] = line.split("\t");
+    if (word !== "row") return [];
+    return [{ pid: Number(pid), parentPid: Number(parentPid), isWorker: role === "worker", cgroup, name }];
+  });
+}
+
+export function listUnitProcesses(table: readonly ProcessRow[], unit: string, uid?: number): readonly ProcessRow[] {
+  return table.filter(({ cgroup }) => {
+    const owner = /\/user@(\d+)\.service\//.exec(cgroup)?.[1];
+    return `${cgroup}/`.includes(`/${unit}/`) && owner === uid?.toString();
+  });
+}
+
+/** Lists a process's parent, grandparent and so on. */
+export function listAncestors(table: readonly ProcessRow[], pid: number): readonly ProcessRow[] {
+  const ancestors: ProcessRow[] = [];
+  let row = table.find((one) => one.pid === pid);
+  while (row !== undefined) {
+    const { parentPid } = row;
+    row = table.find((one) => one.pid === parentPid && !ancestors.includes(one));
+    if (row !== undefined) ancestors.push(row);
+  }
+  return ancestors;
+}
+
+/** Lists a process and its descendants. */
+export function listFamily(table: readonly ProcessRow[], pid: number): readonly ProcessRow[] {
+  const family = new Set(table.filter((row) => row.pid === pid));
+  for (const parent of family) for (const row of table) if (row.parentPid === parent.pid) family.add(row);
+  return [...family];
+}
+
+const wrappers = /^(sh|bash|dash|ash|su|sudo|runuser|tini|docker-init|dumb-init|catatonit|jsvc|.*\.sh|\(sd-pam\))$/;
+const logWriters = /^(tee|cat|tail|logger|rotatelogs|cronolog|svlogd|multilog|systemd-cat|ts)$/;
+const servers = /^((redis|valkey)-(server|sentinel)|etcd|java|postgres|postmaster)$/;
+
+/**
+ * Lists the processes of a unit or container that would be stopped with the server and are not part of it.
+ * `serverPid` is 0 if the server's process is not known; the first process below the wrapper scripts then counts as the server.
+ */
+export function findBystanders(
+  group: readonly ProcessRow[],
+  mainPid: number,
+  serverPid: number,
+): readonly ProcessRow[] {
+  const candidates = mainPid > 0 ? listFamily(group, mainPid) : group;
+  const server =
+    group.find(({ pid }) => pid === serverPid) ??
+    candidates.find(({ name, isWorker }) => !isWorker && !wrappers.test(name) && !logWriters.test(name));
+  if (server === undefined) return [];
+  const own = new Set([...listAncestors(group, server.pid), ...listFamily(group, server.pid)]);
+  // Patroni detaches the postmaster that it starts, so the postmaster is not its descendant.
+  if (/^(patroni|python)/.test(server.name))
+    for (const { pid, name } of group)
+      if (/^post(gres|master)$/.test(name)) for (const row of listFamily(group, pid)) own.add(row);
+  // A script that runs `server-a & exec server-b` leaves one server as the child of the other.
+  const isSecondServer = (row: ProcessRow): boolean =>
+    row.name === server.name &&
+    servers.test(row.name) &&
+    !row.isWorker &&
+    (row.parentPid === server.pid || row.pid === server.parentPid);
+  return group.filter(
+    (row) =>
+      isSecondServer(row) || !(own.has(row) || row.isWorker || logWriters.test(row.name) || wrappers.test(row.name)),
+  );
+}
+
+/** Formats processes for a message: `redis-server (412), sleep (415)`. */
+export function nameProcesses(rows: readonly ProcessRow[]): string {
+  const named = rows.slice(0, 5).map(({ name, pid }) => `${name} (${pid})`);
+  return [...named, ...(rows.length > 5 ? ["…"] : [])].join(", ");
+}

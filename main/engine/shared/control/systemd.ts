@@ -1,0 +1,45 @@
+import type { Command } from "../../../ssh/access";
+import type { Manager, Unit } from "../service-control";
+
+/** Builds a `systemctl` command that changes the unit. */
+export function systemctl({ user }: Unit, ...words: readonly string[]): Command {
+  if (user === undefined) return { argv: ["systemctl", ...words], runAs: "root" };
+  return {
+    argv: ["env", `XDG_RUNTIME_DIR=/run/user/${user.uid}`, "systemctl", "--user", ...words],
+    runAs: user.account,
+  };
+}
+
+/** Builds the query for a unit's properties. Any account may query the system manager. */
+export function showUnit(unit: Unit, properties: readonly string[]): Command {
+  const command = systemctl(unit, "show", unit.unit, ...properties.flatMap((name) => ["-p", name]));
+  return unit.user === undefined ? { argv: command.argv } : command;
+}
+
+/** Builds a shell script with the unit in `$1`, in which `ctl` calls the unit's manager. */
+export function unitScript(unit: Unit, script: string, ...words: readonly string[]): Command {
+  const { user } = unit;
+  const ctl = user === undefined ? "systemctl" : `XDG_RUNTIME_DIR=/run/user/${user.uid} systemctl --user`;
+  const argv = ["/bin/sh", "-c", script.replace(/\bctl\b/g, ctl), "sh", unit.unit, ...words] as const;
+  return { argv, runAs: user?.account ?? "root" };
+}
+
+/** Units that exist to run other people's programs. Such a unit is never a server's own, even if only the server is left in it. */
+export function isGeneralUnit(unit: string): boolean {
+  const names =
+    /^(rc[-.]local|(boot|after)[-.]local|user@\d+|sshd?(@.*)?|dropbear|crond?|cronie|anacron|atd|(\w+-)?getty@.*|cloud-(init|config|final).*|google-startup-scripts|waagent|walinuxagent|amazon-ssm-agent|salt-minion|puppet|containerd|docker|podman(-restart)?|supervisord?|runit|monit|run-[ur][0-9a-f]+)\.service$/;
+  return names.test(unit) || findUnitManager(unit) !== null;
+}
+
+/** Names the cluster manager that this unit belongs to. */
+export function findUnitManager(unit: string): Manager | null {
+  if (/^pacemaker(_remote)?\.service$/.test(unit)) return "Pacemaker";
+  if (unit.startsWith("cloudera-scm-")) return "Cloudera Manager";
+  if (unit === "ambari-agent.service") return "Ambari";
+  return /^(kubelet|k3s(-agent)?|rke2-(server|agent))\.service$/.test(unit) ? "Kubernetes" : null;
+}
+
+/** Pacemaker adds this drop-in to every unit that it starts as a resource. */
+export function hasPacemakerDropIn(dropInPaths: string): boolean {
+  return dropInPaths.includes("/50-pacemaker.conf");
+}

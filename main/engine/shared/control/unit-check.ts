@@ -1,0 +1,95 @@
+import { sentence, type Sentence } from "../../../../contract/sentence";
+import { pairsOf } from "../../../probe/parse/key-values";
+import type { Command } from "../../../ssh/access";
+import type { Unit } from "../service-control";
+import { findBystanders, listUnitProcesses, nameProcesses, type ProcessRow } from "./process-table";
+import { hasPacemakerDropIn, unitScript } from "./systemd";
+
+/** `absent PATH` is true only if the path certainly does not exist: a directory that the login cannot search proves nothing. */
+export const absentFunction = `absent() { [ ! -e "$1" ] || return 1; up=$1
+ while up=\${up%/*}; [ "$up" ] && [ ! -e "$up" ]; do :; done; [ -x "$up/" ]; }`;
+
+/** The arguments of ExecStart may hold secrets, so only the names of missing files leave the host. */
+const script = `${absentFunction}; set -f
+ctl show "$1" -p LoadState -p ActiveState -p SubState -p MainPID -p RefuseManualStart -p RefuseManualStop -p DropInPaths -p Transient || exit
+value() { ctl show "$1" -p "$2" | sed "s/^$2=//"; }
+for other in $(value "$1" RequiredBy) $(value "$1" BoundBy) $(value "$1" ConsistsOf); do
+ case $other in *.service) [ "$(value "$other" SubState)" != running ] || echo "dependent $other";; esac
+done
+[ -z "$(value "$1" RootDirectory)$(value "$1" RootImage)$(value "$1" BindPaths)$(value "$1" BindReadOnlyPaths)" ] || exit 0
+account=$(value "$1" User); [ -z "$account" ] || [ "$(value "$1" DynamicUser)" = yes ] || id "$account" >/dev/null 2>&1 || echo "account $account"
+path=$(value "$1" WorkingDirectory); case $path in /run/*|/var/run/*) ;; /*) absent "$path" && echo "directory $path";; esac
+value "$1" EnvironmentFiles | sed -n 's/ (ignore_errors=no)$//p' | while read -r path; do
+ case $path in *[*?]*|/run/*) ;; *) absent "$path" && echo "file $path";; esac; done
+for word in $(value "$1" ExecStart); do case $word in
+ path=/*) path=\${word#path=}; if absent "$path" || { [ -f "$path" ] && [ -z "$(find -L "$path" -perm /111)" ]; }; then echo "program $path"; fi;;
+ /run/*|/var/run/*|/tmp/*|*:*|*'$'*) ;;
+ /*.conf|/*.cfg|/*.yml|/*.yaml|/*.properties|--config*=/*) [ "$2" ] && absent "/\${word#*/}" && echo "file /\${word#*/}";;
+esac; done; exit 0`;
+
+/** `checksFiles` is false for a unit that runs a container, whose arguments name paths inside the container. */
+export function unitCheckCommand(unit: Unit, checksFiles: boolean): Command {
+  const command = unitScript(unit, script, checksFiles ? "files" : "");
+  return unit.user === undefined ? { argv: command.argv } : command;
+}
+
+/** What a plan does to one member. */
+export interface Intent {
+  readonly node: string;
+  readonly account: string;
+  /** 0 if the plan does not name the process. */
+  readonly pid: number;
+  /** The plan stops, kills or fences the server. */
+  readonly stops: boolean;
+  /** The plan starts the server, or stops it while it works. */
+  readonly needsStart: boolean;
+}
+
+/** Turns the `program`, `directory`, `file`, `unwritable` and `account` lines of a check into objections. */
+export function listMissingParts(text: string, node: string): readonly Sentence[] {
+  const lines = [...new Set(text.split("\n"))];
+  return lines.flatMap((line) => {
+    const part = (["program", "directory", "file", "unwritable", "account"] as const).find((word) =>
+      line.startsWith(`${word} `),
+    );
+    return part === undefined
+      ? []
+      : [sentence(`control/start-needs.${part}`, { node, name: line.slice(part.length + 1) })];
+  });
+}
+
+/** Judges the answer to `unitCheckCommand`. `table` is null for a unit that runs a container. */
+export function judgeUnit(
+  { unit, user, remainsActive }: Unit,
+  { node, pid, stops, needsStart }: Intent,
+  text: string,
+  table: readonly ProcessRow[] | null,
+): readonly Sentence[] {
+  const shown = pairsOf(text);
+  const facts = { node, unit };
+  if (hasPacemakerDropIn(shown.get("DropInPaths") ?? ""))
+    return [sentence("control/managed", { node, manager: "Pacemaker" })];
+  const state = shown.get("LoadState") ?? "";
+  if (state !== "loaded" && (needsStart || state !== "masked"))
+    return [sentence("control/unit-not-loaded", { ...facts, state })];
+  const objections: Sentence[] = [];
+  if ((stops && shown.get("RefuseManualStop") === "yes") || (needsStart && shown.get("RefuseManualStart") === "yes"))
+    objections.push(sentence("control/unit-refuses", facts));
+  if (stops && needsStart && shown.get("Transient") === "yes")
+    objections.push(sentence("control/unit-transient", facts));
+  if (table !== null) {
+    const group = listUnitProcesses(table, unit, user?.uid);
+    const bystanders = findBystanders(group, Number(shown.get("MainPID")), pid);
+    // `systemctl restart` stops the unit too.
+    if ((stops || remainsActive) && bystanders.length > 0)
+      objections.push(sentence("control/unit-shared", { ...facts, processes: nameProcesses(bystanders) }));
+    if (stops && table.some((row) => row.pid === pid) && !group.some((row) => row.pid === pid))
+      objections.push(sentence("control/outside-unit", { ...facts, pid }));
+    if (!stops && !remainsActive && shown.get("SubState") === "exited")
+      objections.push(sentence("control/unit-still-active", facts));
+  }
+  const dependents = [...new Set(text.match(/(?<=^dependent ).+/gm))].join(", ");
+  if (stops && needsStart && dependents !== "")
+    objections.push(sentence("control/unit-required", { ...facts, dependents }));
+  return [...objections, ...(needsStart ? listMissingParts(text, node) : [])];
+}

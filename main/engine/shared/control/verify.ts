@@ -1,0 +1,232 @@
+import { redact } from "../../../../contract/redact";
+import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { Command, Limits, NodeAccess, Output } from "../../../ssh/access";
+import type { Effect } from "../../engine";
+import { chooseAccount, startCommand } from "../service";
+import { controlOf, type Container, type ServiceControl, type Unit } from "../service-control";
+import { checkPermissions, describeMissingRights, hasSucceeded, runElevated, runIfAllowed } from "./host-access";
+import { inspectCommand, parseInspection } from "./inspect-container";
+import { launchCheckCommand, startArguments, type Launched } from "./launch-commands";
+import { findControlObjections } from "./objections";
+import {
+  findBystanders,
+  listFamily,
+  nameProcesses,
+  parseProcessTable,
+  processTableScript,
+  type ProcessRow,
+} from "./process-table";
+import { absentFunction, judgeUnit, listMissingParts, unitCheckCommand, type Intent } from "./unit-check";
+
+const limits: Limits = { deadlineMs: 30_000, maxBytes: 4 << 20 };
+
+/** Ends the checks of one member early. */
+class Unverified extends Error {
+  readonly objection: Sentence;
+  constructor(objection: Sentence) {
+    super(objection.code);
+    this.objection = objection;
+  }
+}
+
+/**
+ * Checks on one host, without changing anything, that the login may run the effects of a plan and that each stop and start among them
+ * can work. Returns the objections. Throws SshError.
+ */
+export async function verifyEffects(access: NodeAccess, effects: readonly Effect[]): Promise<readonly Sentence[]> {
+  const { node } = access;
+  const runs = effects.filter((effect) => effect.kind === "run");
+  const allTags = runs.flatMap(({ controls }) => controls ?? []);
+  const members = [...new Set(allTags.map(({ control }) => control))].map((text) => {
+    const tags = allTags.filter(({ control }) => control === text);
+    return {
+      control: controlOf(text),
+      intent: {
+        node,
+        account: tags[0]?.account ?? "",
+        pid: tags.find(({ pid }) => pid > 0)?.pid ?? 0,
+        stops: tags.some(({ act }) => act !== "start"),
+        needsStart: tags.some(({ act }) => act === "start" || act === "stop"),
+      },
+    };
+  });
+  const known = members.flatMap(({ control, intent }) => (control === null ? [] : [{ control, intent }]));
+  if (known.length < members.length) return [sentence("control/unknown", { node })];
+  // What only prevents a start must not prevent the fencing of a failed primary.
+  const ruledOut = known.flatMap(({ control, intent }) =>
+    intent.needsStart || control.kind === "managed" || control.kind === "systemd"
+      ? findControlObjections(control, node)
+      : [],
+  );
+  if (ruledOut.length > 0) return ruledOut;
+
+  const starts = known
+    .filter(({ intent }) => intent.needsStart)
+    .map(({ control, intent }) => startCommand(control, intent.account));
+  const all = [...runs.map(({ command }) => command), ...starts];
+  const commands = [
+    ...new Map(all.map((command) => [JSON.stringify([command.runAs, command.argv]), command])).values(),
+  ];
+  const permissions = await checkPermissions(access, commands);
+  const forbidden = commands.filter((_, at) => permissions[at] === "no");
+  if (forbidden.length > 0) return [describeMissingRights(access, forbidden)];
+
+  const objections: Sentence[] = [];
+  for (const { control, intent } of known)
+    try {
+      objections.push(...(await verifyControl(access, control, intent)));
+    } catch (error) {
+      if (!(error instanceof Unverified)) throw error;
+      objections.push(error.objection);
+    }
+  return objections;
+}
+
+function verifyControl(access: NodeAccess, control: ServiceControl, intent: Intent): Promise<readonly Sentence[]> {
+  switch (control.kind) {
+    case "systemd":
+      return verifyUnit(access, control, intent, true);
+    case "container":
+      return verifyContainer(access, control.container, intent);
+    case "plain":
+    case "script":
+      return verifyLaunch(access, control, intent);
+    case "supervisor":
+      return verifySupervisor(access, control.program, intent);
+    case "runit":
+      return findMissing(access, intent, "program", [`${control.directory}/run`]);
+    case "commands":
+      return verifyCommands(access, control, intent);
+    case "managed":
+      return Promise.resolve(findControlObjections(control, intent.node));
+  }
+}
+
+async function query(access: NodeAccess, command: Command): Promise<Output> {
+  const output = await runIfAllowed(access, command, limits);
+  if (output === null) throw new Unverified(describeMissingRights(access, [command]));
+  return output;
+}
+
+function readAnswer({ node }: NodeAccess, output: Output): string {
+  if (hasSucceeded(output)) return output.stdout;
+  const said = redact(output.stderr.trim().split("\n").at(-1) ?? "") || output.ending.kind;
+  throw new Unverified(sentence("control/check-failed", { node, said }));
+}
+
+async function readProcessTable(access: NodeAccess): Promise<readonly ProcessRow[]> {
+  const argv = ["/bin/sh", "-c", `${processTableScript}\nexit 0`] as const;
+  const text = readAnswer(access, await access.run({ argv }, limits));
+  if (!text.startsWith("hidden\n")) return parseProcessTable(text);
+  const { output, problem } = await runElevated(access, argv, limits);
+  if (problem !== null) throw new Unverified(sentence("control/hidepid", problem.facts));
+  return parseProcessTable(readAnswer(access, output));
+}
+
+async function verifyUnit(
+  access: NodeAccess,
+  unit: Unit,
+  intent: Intent,
+  runsServer: boolean,
+): Promise<readonly Sentence[]> {
+  const text = readAnswer(access, await query(access, unitCheckCommand(unit, runsServer)));
+  return judgeUnit(unit, intent, text, runsServer ? await readProcessTable(access) : null);
+}
+
+async function findMissing(
+  access: NodeAccess,
+  { node, needsStart }: Intent,
+  part: "program" | "file",
+  paths: readonly string[],
+): Promise<readonly Sentence[]> {
+  if (!needsStart || paths.length === 0) return [];
+  const script = `${absentFunction}\nfor path; do absent "$path" && echo "${part} $path"; done; exit 0`;
+  return listMissingParts(
+    readAnswer(access, await query(access, { argv: ["/bin/sh", "-c", script, "sh", ...paths] })),
+    node,
+  );
+}
+
+async function verifyContainer(access: NodeAccess, container: Container, intent: Intent): Promise<readonly Sentence[]> {
+  const { node, pid, stops, needsStart } = intent;
+  const { name, unit, restartPolicy } = container;
+  const facts = { node, name };
+  const objections = unit === undefined ? [] : [...(await verifyUnit(access, unit, intent, false))];
+  const output = await query(access, inspectCommand(container, name));
+  // A unit recreates its container at each start.
+  if (/no such (container|object)/i.test(output.stderr))
+    return unit === undefined ? [sentence("control/container-missing", facts)] : objections;
+  const now = parseInspection(readAnswer(access, output));
+  if (now === null) return [sentence("control/check-failed", { node, said: output.stdout.slice(0, 200) })];
+  if (unit === undefined && now.isRemovedOnStop && needsStart)
+    objections.push(sentence("control/container-removed", facts));
+  // A fence sets the policy to `no`, and a start restores the stored one.
+  if (needsStart && now.restartPolicy !== "no" && now.restartPolicy !== restartPolicy)
+    objections.push(sentence("control/container-changed", facts));
+  if (stops && needsStart && now.isRemovedOnStop && unit !== undefined && container.mountMarks.length === 0)
+    objections.push(sentence("control/container-without-volume", facts));
+  if (stops && now.pid > 0) {
+    const table = await readProcessTable(access);
+    const group = listFamily(table, now.pid);
+    const bystanders = findBystanders(group, now.pid, pid);
+    if (table.some((row) => row.pid === pid) && !group.some((row) => row.pid === pid))
+      objections.push(sentence("control/container-changed", facts));
+    else if (bystanders.length > 0)
+      objections.push(sentence("control/container-shared", { ...facts, processes: nameProcesses(bystanders) }));
+  }
+  // The runtime would create a missing source as an empty directory, and the server would start without its data.
+  const sources = now.mounts.map(({ source }) => source).filter((source) => source.startsWith("/"));
+  return [...objections, ...(await findMissing(access, intent, "file", sources))];
+}
+
+async function verifyLaunch(access: NodeAccess, control: Launched, intent: Intent): Promise<readonly Sentence[]> {
+  const { node, account, pid, stops, needsStart } = intent;
+  const [program] = startArguments(control);
+  // `kill 0` would signal the whole process group.
+  if (stops && pid === 0 && (control.kind === "plain" || control.stop === null))
+    return [sentence("control/pid-unknown", { node, program })];
+  if (!needsStart) return [];
+  const text = readAnswer(access, await query(access, launchCheckCommand(control, account, pid)));
+  const objections = [...listMissingParts(text, node)];
+  const owner = /^owner (.+)$/m.exec(text)?.[1] ?? account;
+  if (owner !== account) objections.push(sentence("control/other-account", { node, pid, owner, account }));
+  const directory = /^cwd (.+)$/m.exec(text)?.[1] ?? control.workingDirectory;
+  if (control.environment === undefined && directory !== control.workingDirectory)
+    objections.push(
+      sentence("control/other-directory", { node, program, directory, stored: control.workingDirectory }),
+    );
+  const { required = [] } = control;
+  if (required.length > 0 && pid === 0 && !/^saved$/m.test(text))
+    objections.push(sentence("control/variables-withheld", { node, program, names: required.join(", ") }));
+  return objections;
+}
+
+async function verifySupervisor(
+  access: NodeAccess,
+  program: string,
+  { node, needsStart }: Intent,
+): Promise<readonly Sentence[]> {
+  if (!needsStart) return [];
+  // The exit code is not 0 for a stopped program, so the text decides.
+  const { stdout, stderr } = await query(access, { argv: ["supervisorctl", "status", program], runAs: "root" });
+  if (/\s(STOPPED|STARTING|RUNNING|BACKOFF|STOPPING|EXITED|FATAL)\b/.test(stdout)) return [];
+  return [sentence("control/check-failed", { node, said: `${stdout}${stderr}`.trim().split("\n").at(-1) ?? "" })];
+}
+
+/** Checks the syntax of the operator's commands and that their account and their first program exist. */
+const commandsScript = `${absentFunction}
+id "$1" >/dev/null 2>&1 || echo "account $1"; shift
+for line; do /bin/sh -n -c "$line" || exit; program=\${line%% *}
+ case $program in *[!A-Za-z0-9_./+-]*) ;; /*) if absent "$program" || { [ -f "$program" ] && [ -z "$(find -L "$program" -perm /111)" ]; }; then echo "program $program"; fi;;
+ *) command -v "$program" >/dev/null || echo "program $program";; esac
+done; exit 0`;
+
+async function verifyCommands(
+  access: NodeAccess,
+  control: Extract<ServiceControl, { kind: "commands" }>,
+  { node, account, needsStart }: Intent,
+): Promise<readonly Sentence[]> {
+  const lines = needsStart ? [control.stop, control.start] : [control.stop];
+  const argv = ["/bin/sh", "-c", commandsScript, "sh", chooseAccount(control, account), ...lines] as const;
+  return listMissingParts(readAnswer(access, await query(access, { argv })), node);
+}
