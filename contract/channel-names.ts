@@ -23,6 +23,7 @@ export const requestNames = [
   "evidence:read",
   "logs:read",
   "history:read",
+  "metrics:export",
   "past:read",
   "cluster:then",
   "fleet:then",

@@ -135,6 +135,11 @@ export const requests = {
     logsSchema,
   ),
   "history:read": request(historyRequestSchema, historySchema),
+  /** Saves the rows of the charts as CSV, to a file chosen in the desktop's dialog; null if the dialog was closed. */
+  "metrics:export": request(
+    z.object({ rows: z.array(z.array(z.string().max(1_000).or(z.number())).max(10)).max(50_000) }).strict(),
+    z.object({ path: z.string() }).nullable(),
+  ),
   "past:read": request(pastRequestSchema, pastSchema),
   /** All that was known of a cluster at a moment; null where nobody looked. */
   "cluster:then": request(

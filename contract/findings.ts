@@ -54,6 +54,16 @@ function standsRightUnder(one: Finding, { code, reason, subject }: Finding): boo
   return subject.kind === "node" && one.reason?.facts["node"] === subject.node;
 }
 
+/** The members that are proven to be stopped, hung or dead. */
+export function listDownMembers(findings: readonly Finding[]): readonly string[] {
+  const names = findings.flatMap(({ code, level, subject }) =>
+    level !== "unknown" && subject.kind === "member" && /(?:(?<!Gossip)Stopped|Hung|Dead)$/.test(code)
+      ? [subject.member]
+      : [],
+  );
+  return [...new Set(names)];
+}
+
 const seenOnce = "assess/seen-once";
 
 /** One look may be wrong: what turned critical in the last one is no verdict yet, and the next one is under way. */

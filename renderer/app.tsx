@@ -130,6 +130,7 @@ const Shown = memo(function Shown({ place }: { readonly place: Place }): ReactEl
           clusterId={place.clusterId}
           page={place.page}
           wanted={place.wanted ?? null}
+          metric={place.metric ?? null}
           atMs={place.atMs ?? null}
         />
       );

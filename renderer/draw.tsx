@@ -4,6 +4,7 @@ import "@mantine/spotlight/styles.css";
 import "./style/look.css";
 import "./style/frame.css";
 import "./style/cluster.css";
+import "./style/views.css";
 import "./style/app.css";
 import { createRoot } from "react-dom/client";
 import { App } from "./app";

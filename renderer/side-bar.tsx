@@ -18,7 +18,10 @@ export function SideBar(): ReactElement {
   const current = place.kind === "cluster" ? place.clusterId : null;
   return (
     <nav className="side" aria-label={word("ui/clusters")}>
-      <div className="brand">Evenkeel</div>
+      <div className="brand">
+        <span className="brand-icon" />
+        Evenkeel
+      </div>
       <button type="button" className="find" onClick={openFinder}>
         <IconSearch size={16} aria-hidden />
         <span className="grow left">{word("ui/find-or-do")}</span>

@@ -17,6 +17,7 @@ import { RequestError, type Handlers } from "./answer";
 import { createClusterDesk, type ClusterDeskParts } from "./cluster-desk";
 import { fleetAt, knownAt } from "./known-at";
 import { diagnostics } from "./diagnostics";
+import { exportMetrics } from "./export-metrics";
 import { exportReport } from "./export-report";
 import { createImportDesk } from "./imports";
 import { withMute } from "./mutes";
@@ -279,6 +280,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
       const { clusterId } = argument;
       return exportReport(parts, clusterId === null ? parts.inventory.read() : [clusterOf(clusterId)], argument);
     },
+    "metrics:export": ({ rows }) => exportMetrics(parts.core, rows),
     "diagnostics:save": async () => {
       const path = await parts.core.shell.chooseSavePath("evenkeel-diagnostics.json");
       if (path === null) return null;

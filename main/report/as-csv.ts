@@ -67,7 +67,11 @@ function figuresOf(report: Report, catalogue: Catalogue): readonly Cells[] {
 }
 
 function tableOf(headCodes: readonly string[], rows: readonly Cells[], catalogue: Catalogue): string {
-  const lines = [headCodes.map((code) => catalogue[code] ?? code), ...rows].map((cells) => cells.map(cell).join(","));
+  return formatCsv([headCodes.map((code) => catalogue[code] ?? code), ...rows]);
+}
+
+export function formatCsv(rows: readonly Cells[]): string {
+  const lines = rows.map((cells) => cells.map(cell).join(","));
   // Spreadsheets take a file for UTF-8 by its mark alone.
   return `\uFEFF${lines.join("\r\n")}\r\n`;
 }

@@ -2,6 +2,7 @@ import { Spotlight, spotlight } from "@mantine/spotlight";
 import {
   IconArrowsExchange,
   IconFileSearch,
+  IconFileText,
   IconPower,
   IconSearch,
   IconServer2,
@@ -11,11 +12,13 @@ import { useEffect, useState, type ReactElement } from "react";
 import { saidOf } from "../../contract/findings";
 import type { ClusterSummary } from "../../contract/assessment";
 import { isStale, levelNow } from "../../contract/level";
+import { ageStatus, aspects, unknownStatus } from "../../contract/status";
 import { useActWords } from "../i18n/act-words";
 import { useWords } from "../i18n/words";
 import { useNow } from "../parts/clock";
 import { LevelSign } from "../parts/level-sign";
-import { go, useStore } from "../state/store";
+import { aspectPages, pages } from "../state/place";
+import { go, saveReport, useStore } from "../state/store";
 import { matches, worstFirst } from "../views/fleet/fleet-model";
 
 const mostInGroup = 8;
@@ -24,11 +27,13 @@ interface Hit {
   readonly id: string;
   readonly label: string;
   readonly about: string;
+  /** Further words that find it. */
+  readonly keywords?: string;
   readonly sign: ReactElement;
   readonly go: () => void;
 }
 
-/** Ctrl K: the acts that help, then clusters, their logs and hosts, and findings. `opened` counts how often it was asked for. */
+/** Ctrl K: the acts that help, then clusters, their tabs and hosts, and findings. `opened` counts how often it was asked for. */
 export function Finder({ opened }: { readonly opened: number }): ReactElement {
   const { word } = useWords();
   const [text, setText] = useState("");
@@ -56,7 +61,7 @@ function Hits({ text }: { readonly text: string }): ReactElement {
   const places = usePlaces();
   const findings = useFindings();
   const fitting = (hits: readonly Hit[]): readonly Hit[] =>
-    hits.filter(({ label, about }) => matches(text, [label, about])).slice(0, mostInGroup);
+    hits.filter(({ label, about, keywords = "" }) => matches(text, [label, about, keywords])).slice(0, mostInGroup);
   const groups = [
     { title: word("ui/find.do"), hits: fitting(acts) },
     { title: word("ui/find.go"), hits: fitting(places) },
@@ -126,6 +131,8 @@ function useActs(): readonly Hit[] {
 function usePlaces(): readonly Hit[] {
   const { word, said, has } = useWords();
   const fleet = useFleetNow();
+  const nowMs = useNow();
+  const place = useStore((state) => state.place);
   const clusters = fleet.map(({ clusterId, name, level, worstFinding }): Hit => ({
     id: clusterId,
     label: name,
@@ -133,12 +140,28 @@ function usePlaces(): readonly Hit[] {
     sign: <LevelSign level={level} />,
     go: () => go({ kind: "cluster", clusterId, page: "overview" }),
   }));
-  const logs = fleet.map(({ clusterId, name }): Hit => ({
-    id: `logs ${clusterId}`,
-    label: word("ui/find.logs-of", { name }),
+  const tabs = fleet.flatMap((cluster) =>
+    pages.map((page): Hit => {
+      const aspect = aspects.find((one) => aspectPages[one] === page);
+      const status = ageStatus(cluster.status ?? unknownStatus, cluster, nowMs);
+      return {
+        id: `${page} ${cluster.clusterId}`,
+        label: word("ui/find.tab-of", { tab: `ui/page-of.${page}`, name: cluster.name }),
+        about: "",
+        keywords: word(`ui/find.words.${page}`),
+        sign: aspect === undefined ? <IconFileSearch size={16} aria-hidden /> : <LevelSign level={status[aspect]} />,
+        go: () => go({ kind: "cluster", clusterId: cluster.clusterId, page }),
+      };
+    }),
+  );
+  // The tabs of the open cluster come first.
+  const isOpen = ({ id }: Hit): boolean => place.kind === "cluster" && id.endsWith(` ${place.clusterId}`);
+  const reports = fleet.map(({ clusterId, name }): Hit => ({
+    id: `report ${clusterId}`,
+    label: word("ui/find.report-of", { name }),
     about: "",
-    sign: <IconFileSearch size={16} aria-hidden />,
-    go: () => go({ kind: "cluster", clusterId, page: "logs" }),
+    sign: <IconFileText size={16} aria-hidden />,
+    go: () => void saveReport(clusterId, "html"),
   }));
   const hosts = fleet.flatMap(({ clusterId, name, nodes }) =>
     nodes.map((node): Hit => ({
@@ -154,6 +177,7 @@ function usePlaces(): readonly Hit[] {
     id: `stop ${node}`,
     label: word("ui/stop-host.of", { node }),
     about: "",
+    keywords: word("ui/maintenance"),
     sign: <IconPower size={16} aria-hidden />,
     go: () => go({ kind: "host", node }),
   }));
@@ -164,5 +188,13 @@ function usePlaces(): readonly Hit[] {
     sign: <IconSettings size={16} aria-hidden />,
     go: () => go({ kind: "settings" }),
   };
-  return [...clusters, ...logs, ...hosts, ...stops, settings];
+  return [
+    ...clusters,
+    ...tabs.filter(isOpen),
+    ...tabs.filter((hit) => !isOpen(hit)),
+    ...hosts,
+    ...stops,
+    ...reports,
+    settings,
+  ];
 }

@@ -12,7 +12,7 @@ export const FigureText = memo(function FigureText({ figure }: { readonly figure
   const open = evidence === null ? undefined : () => show(evidence);
   if (figure.state === "known") {
     return (
-      <button type="button" className="figure" onClick={open}>
+      <button type="button" className={typeof figure.value === "number" ? "figure number" : "figure"} onClick={open}>
         {known(figure)}
       </button>
     );

@@ -1,7 +1,5 @@
-import type { Assessment } from "../../contract/assessment";
-import type { Unit } from "../../contract/figure";
 import type { Level } from "../../contract/health";
-import { levelPlaces, seriesId, type History, type HistoryPoint } from "../../contract/history";
+import { levelPlaces, type History, type HistoryPoint } from "../../contract/history";
 
 export interface Span {
   readonly fromMs: number;
@@ -56,36 +54,4 @@ export function levelSpans(points: readonly HistoryPoint[], stepMs: number, gapM
     if (!joins || last.level !== level) spans.push({ level, fromMs: atMs, untilMs: atMs + stepMs });
   }
   return spans;
-}
-
-export interface Column {
-  readonly figure: string;
-  readonly unit: Unit;
-}
-export interface Line {
-  readonly name: string;
-  /** One a column. */
-  readonly series: readonly string[];
-}
-export interface ChartTable {
-  readonly columns: readonly Column[];
-  readonly lines: readonly Line[];
-}
-
-/** A line for each member or node, a column for each figure its engine wants charted. */
-export function chartTable(assessment: Assessment, kind: "member" | "node"): ChartTable {
-  const rows =
-    kind === "member"
-      ? assessment.members.map(({ member, figures }) => ({ name: member, figures }))
-      : assessment.nodes.map(({ node, figures }) => ({ name: node, figures }));
-  const units = new Map<string, Unit>();
-  for (const { figures } of rows)
-    for (const { name, charted } of figures) if (charted !== undefined) units.set(name, charted);
-  return {
-    columns: [...units].map(([figure, unit]) => ({ figure, unit })),
-    lines: rows.map(({ name }) => ({
-      name,
-      series: [...units.keys()].map((figure) => seriesId({ kind, name, figure })),
-    })),
-  };
 }

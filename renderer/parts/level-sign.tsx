@@ -13,7 +13,7 @@ const icons = {
   unknown: IconHelpCircle,
 };
 
-/** A level as a sign with its name for those who hear the page; well is a quiet ring. */
+/** A level as a sign with its name for those who hear the page; healthy is a small dot. */
 export const LevelSign = memo(function LevelSign({
   level,
   size = 16,

@@ -2,25 +2,40 @@ import { Alert, Anchor, Card, Group, Stack, Table, Text, Title } from "@mantine/
 import { useId, type ReactElement } from "react";
 import type { SlotMap } from "../../contract/consistency";
 import { formatUnit } from "../../contract/format";
+import type { MemberView } from "../../contract/health";
 import { useWords } from "../i18n/words";
 import { useEvidence } from "./evidence-drawer";
+import { FigureText } from "./figure-text";
 import { looks, ringOf } from "./slot-ring-model";
 
-const colours = ["blue", "teal", "violet", "orange", "cyan", "pink", "lime", "grape"];
+const colours = ["blue", "teal", "violet", "yellow", "cyan", "indigo", "lime", "grape"];
 const markColours = { unowned: "red", contested: "red", migrating: "yellow", importing: "yellow" } as const;
 
+interface SlotRingProps {
+  readonly map: SlotMap;
+  readonly members: readonly Pick<MemberView, "member" | "role">[];
+}
+
 /** Who owns which slots, drawn as the ring they are, and said in words beside it. */
-export function SlotRing({ map }: { readonly map: SlotMap }): ReactElement {
+export function SlotRing({ map, members }: SlotRingProps): ReactElement {
   const { word, said, language } = useWords();
   const show = useEvidence();
   const id = useId();
   const ring = ringOf(map);
   const [evidence] = map.evidence;
   const isShare = map.isShare === true;
+  const roles = new Map(members.map(({ member, role }) => [member, role]));
+  const readState = (owner: string): "down" | "unread" | "up" => {
+    const role = roles.get(owner);
+    if (role?.state !== "known") return "unread";
+    return /\.(?:stopped|hung)$/.test(String(role.value)) ? "down" : "up";
+  };
+  const fillFor = (owner: string, look: number): string =>
+    ({ down: "var(--critical)", unread: "var(--line2)", up: `url(#${id}-${look})` })[readState(owner)];
   const amount = (slots: number): string =>
     isShare ? formatUnit(slots / map.slotCount, "ratio", language) : formatUnit(slots, "count", language);
   return (
-    <Card withBorder>
+    <Card withBorder className="card" bg="var(--raised)">
       <Title order={2} size="h4">
         {word(map.name)}
       </Title>
@@ -32,8 +47,8 @@ export function SlotRing({ map }: { readonly map: SlotMap }): ReactElement {
       <Group align="start" mt="sm" gap="xl" wrap="wrap">
         <svg
           viewBox="-100 -100 200 200"
-          width={260}
-          height={260}
+          width={210}
+          height={210}
           role="img"
           aria-label={word(isShare ? "ui/token-ring" : "ui/slot-ring", { owners: ring.owners.length })}
         >
@@ -54,13 +69,7 @@ export function SlotRing({ map }: { readonly map: SlotMap }): ReactElement {
           </defs>
           {ring.owners.map(({ owner, look, arcs }) =>
             arcs.map(({ key, path }) => (
-              <path
-                key={key}
-                d={path}
-                fill={`url(#${id}-${look})`}
-                stroke="var(--mantine-color-body)"
-                strokeWidth="0.6"
-              >
+              <path key={key} d={path} fill={fillFor(owner, look)} stroke="var(--mantine-color-body)" strokeWidth="0.6">
                 <title>{owner}</title>
               </path>
             )),
@@ -82,6 +91,7 @@ export function SlotRing({ map }: { readonly map: SlotMap }): ReactElement {
             <Table.Thead>
               <Table.Tr>
                 <Table.Th>{word("ui/owner")}</Table.Th>
+                <Table.Th>{word("ui/role")}</Table.Th>
                 <Table.Th>{word(isShare ? "ui/ring-share" : "ui/slots")}</Table.Th>
                 {!isShare && <Table.Th>{word("ui/slot-ranges")}</Table.Th>}
               </Table.Tr>
@@ -91,10 +101,13 @@ export function SlotRing({ map }: { readonly map: SlotMap }): ReactElement {
                 <Table.Tr key={owner}>
                   <Table.Th scope="row">
                     <svg width="14" height="14" aria-hidden style={{ verticalAlign: "-2px", marginRight: 6 }}>
-                      <rect width="14" height="14" fill={`url(#${id}-${look})`} />
+                      <rect width="14" height="14" fill={fillFor(owner, look)} />
                     </svg>
                     {owner}
                   </Table.Th>
+                  <Table.Td className={readState(owner) === "down" ? "told" : ""} data-level="critical">
+                    <Role role={roles.get(owner)} />
+                  </Table.Td>
                   <Table.Td>{amount(slotCount)}</Table.Td>
                   {!isShare && (
                     <Table.Td>
@@ -130,4 +143,9 @@ export function SlotRing({ map }: { readonly map: SlotMap }): ReactElement {
       </Group>
     </Card>
   );
+}
+
+function Role({ role }: { readonly role: MemberView["role"] | undefined }): ReactElement {
+  const { word } = useWords();
+  return role === undefined ? <span className="dim">{word("ui/missing")}</span> : <FigureText figure={role} />;
 }

@@ -1,5 +1,8 @@
-export const pages = ["overview", "servers", "data", "logs", "recovery"] as const;
+export const pages = ["overview", "balance", "consistency", "metrics", "servers", "logs", "recovery"] as const;
 export type Page = (typeof pages)[number];
+
+/** The tab that shows each part of a cluster's status. */
+export const aspectPages = { health: "overview", balance: "balance", consistency: "consistency" } as const;
 
 /** A recovery that is to be planned as soon as its page is there. */
 export interface Wanted {
@@ -19,6 +22,8 @@ export type Place =
       readonly clusterId: string;
       readonly page: Page;
       readonly wanted?: Wanted;
+      /** The metric that the Metrics tab shows first. */
+      readonly metric?: string;
       /** Each page shows what was known at this moment, in place of now; the logs begin there. */
       readonly atMs?: number;
     };

@@ -4,6 +4,7 @@ import { lazy, memo, Suspense, useEffect, type ReactElement } from "react";
 import type { Assessment } from "../../contract/assessment";
 import { environments } from "../../contract/inventory";
 import { isStale } from "../../contract/level";
+import { ageStatus, aspects, unknownStatus } from "../../contract/status";
 import { request } from "../api";
 import { useWords } from "../i18n/words";
 import { useClock } from "../parts/clock";
@@ -11,15 +12,20 @@ import { ClusterSettings } from "../parts/cluster-settings";
 import { ContainedView } from "../parts/contained-view";
 import { EnvironmentTag } from "../parts/environment-tag";
 import { EvidenceDrawer } from "../parts/evidence-drawer";
+import { LevelSign } from "../parts/level-sign";
 import { Muted, MuteMenu } from "../parts/mute-menu";
 import { ReportMenu } from "../parts/report-menu";
 import { Read } from "../parts/time";
-import { pages, type Page, type Wanted } from "../state/place";
+import { aspectPages, pages, type Page, type Wanted } from "../state/place";
 import { ask, go, readCluster, useStore } from "../state/store";
 import { Overview } from "./cluster/overview";
 
 const ServersPage = lazy(() => import("./cluster/servers-page").then((file) => ({ default: file.ServersPage })));
-const DataPage = lazy(() => import("./cluster/data-page").then((file) => ({ default: file.DataPage })));
+const BalancePage = lazy(() => import("./balance/balance-page").then((file) => ({ default: file.BalancePage })));
+const ConsistencyPage = lazy(() =>
+  import("./consistency/consistency-page").then((file) => ({ default: file.ConsistencyPage })),
+);
+const MetricsPage = lazy(() => import("./metrics/metrics-page").then((file) => ({ default: file.MetricsPage })));
 const LogsView = lazy(() => import("./logs-view").then((file) => ({ default: file.LogsView })));
 const RecoveryView = lazy(() => import("./recovery/recovery-view").then((file) => ({ default: file.RecoveryView })));
 const MomentBar = lazy(() => import("./then/moment-bar").then((file) => ({ default: file.MomentBar })));
@@ -29,12 +35,13 @@ interface ClusterViewProps {
   readonly clusterId: string;
   readonly page: Page;
   readonly wanted: Wanted | null;
+  readonly metric: string | null;
   /** The moment that is wanted; null: now. */
   readonly atMs: number | null;
 }
 
 /** Nothing here hears of a reading: its parts do, each of its own. */
-export function ClusterView({ clusterId, page, wanted, atMs }: ClusterViewProps): ReactElement {
+export function ClusterView({ clusterId, page, wanted, metric, atMs }: ClusterViewProps): ReactElement {
   const { word } = useWords();
   useEffect(() => void readCluster(clusterId), [clusterId]);
   const isRead = useStore(({ assessments }) => assessments[clusterId] !== undefined);
@@ -59,15 +66,18 @@ export function ClusterView({ clusterId, page, wanted, atMs }: ClusterViewProps)
         <Tabs.List>
           {pages.map((one) => (
             <Tabs.Tab key={one} value={one}>
-              {word(`ui/page-of.${one}`)}
+              <span className="row" style={{ gap: 6 }}>
+                {word(`ui/page-of.${one}`)}
+                {atMs === null && <TabSign clusterId={clusterId} page={one} />}
+              </span>
             </Tabs.Tab>
           ))}
         </Tabs.List>
         <Tabs.Panel value={page}>
           <ContainedView of={`${clusterId} ${page}`}>
             <Suspense fallback={<p className="dim">{word("ui/loading")}</p>}>
-              {atMs === null || page === "logs" ? (
-                <PageNow clusterId={clusterId} page={page} wanted={wanted} atMs={atMs} />
+              {atMs === null || page === "logs" || page === "metrics" ? (
+                <PageNow clusterId={clusterId} page={page} wanted={wanted} metric={metric} atMs={atMs} />
               ) : (
                 <ClusterThen clusterId={clusterId} page={page} atMs={atMs} />
               )}
@@ -77,6 +87,16 @@ export function ClusterView({ clusterId, page, wanted, atMs }: ClusterViewProps)
       </Tabs>
     </EvidenceDrawer>
   );
+}
+
+/** The status of a tab, unless it is "ok". */
+function TabSign({ clusterId, page }: { readonly clusterId: string; readonly page: Page }): ReactElement | null {
+  const aspect = aspects.find((one) => aspectPages[one] === page);
+  const row = useStore(({ fleet }) => (aspect === undefined ? undefined : fleet?.get(clusterId)));
+  const level = useClock((now) =>
+    aspect === undefined || row === undefined ? "ok" : ageStatus(row.status ?? unknownStatus, row, now)[aspect],
+  );
+  return level === "ok" ? null : <LevelSign level={level} size={15} />;
 }
 
 /** Nothing is known yet: the name is, and that it is being read. */
@@ -191,14 +211,18 @@ interface PageOfProps extends Omit<ClusterViewProps, "clusterId"> {
   readonly assessment: Assessment;
 }
 
-function PageOf({ page, assessment, wanted, atMs }: PageOfProps): ReactElement {
+function PageOf({ page, assessment, wanted, metric, atMs }: PageOfProps): ReactElement {
   switch (page) {
     case "overview":
       return <Overview assessment={assessment} atMs={null} />;
     case "servers":
       return <ServersPage assessment={assessment} />;
-    case "data":
-      return <DataPage assessment={assessment} />;
+    case "balance":
+      return <BalancePage assessment={assessment} />;
+    case "consistency":
+      return <ConsistencyPage assessment={assessment} />;
+    case "metrics":
+      return <MetricsPage assessment={assessment} metric={metric} />;
     case "logs":
       return <LogsView key={atMs} assessment={assessment} atMs={atMs} />;
     case "recovery":

@@ -74,7 +74,7 @@ test("sees at once that it is over and how long it lasted, and has the report wi
 
 test("is told why it failed over, with the line that the new primary wrote", async () => {
   const { page } = world();
-  await page.getByRole("tab", { name: "Overview" }).click();
+  await page.getByRole("tab", { name: "Health" }).click();
   await page.getByRole("button", { name: "Why?" }).click(patient);
   const why = page.getByRole("region", { name: "Why it failed over" });
   for (const told of [
@@ -119,7 +119,7 @@ test("finds the way by keys and by the menus", async () => {
   await page.keyboard.press("/");
   await expect(page.getByLabel("Lines that contain")).toBeFocused();
   await page.keyboard.press("Alt+ArrowLeft");
-  await expect(shown).toHaveText("Overview");
+  await expect(shown).toHaveText("Health");
   await choose("Forward");
   await expect(shown).toHaveText("Logs");
   await choose("Zoom in");
@@ -128,7 +128,7 @@ test("finds the way by keys and by the menus", async () => {
   await page.keyboard.press("Control+k");
   await page.getByRole("dialog").getByRole("textbox").fill("runs on keel-1");
   await page.getByRole("dialog").getByText("No PostgreSQL server runs on keel-1.").click();
-  await expect(shown).toHaveText("Overview");
+  await expect(shown).toHaveText("Health");
 });
 
 test("a cluster is muted with a reason, which everybody sees, and calls again", async () => {

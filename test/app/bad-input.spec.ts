@@ -66,7 +66,7 @@ async function expectOnPages(page: Page, { level, isHostRead }: Told): Promise<v
   const host = rowOf(page.getByRole("table", { name: "Hosts" }), victim);
   if (isHostRead) await expect(host).toContainText("answers");
   else await expect(host.getByRole("img", { name: "Unknown", exact: true })).toBeVisible();
-  await page.getByRole("tab", { name: "Overview" }).click();
+  await page.getByRole("tab", { name: "Health" }).click();
 }
 
 const rowOf = (table: Locator, node: string): Locator =>
@@ -80,7 +80,7 @@ async function expectRead(row: Locator, least: number): Promise<void> {
 /** Its sign tells the doubt, no figure is a zero, and nothing of it looks well. */
 async function expectNothingMadeUp(row: Locator, level: string): Promise<void> {
   await expect(row.getByRole("img", { name: level, exact: true })).toBeVisible();
-  await expect(row.getByRole("img", { name: "Well", exact: true })).toHaveCount(0);
+  await expect(row.getByRole("img", { name: "Healthy", exact: true })).toHaveCount(0);
   const cells = (await row.getByRole("cell").allInnerTexts()).map((text) => text.trim());
   expect(cells.filter((text) => /^0(?:\D|$)/.test(text))).toEqual([]);
 }

@@ -67,9 +67,9 @@ for (const { title, seed, members } of clusters)
     await expect(rows.locator(":scope > :nth-child(2)").getByText("not known")).toHaveCount(0);
     await picture(page, `engine-${seed}-overview`);
     expect(await accessibilityProblems(page)).toEqual([]);
-    for (const tab of ["Servers", "Data", "Logs", "Recoveries"]) {
+    for (const tab of ["Balance", "Consistency", "Metrics", "Servers", "Logs", "Recoveries"]) {
       await page.getByRole("tab", { name: tab }).click();
-      await expect(page.getByRole("tabpanel").getByRole("heading").first().or(page.getByRole("log"))).toBeVisible();
+      await expect(page.getByRole("tabpanel").locator("h2, figure, [role=log]").first()).toBeVisible();
       await picture(page, `engine-${seed}-${tab.toLowerCase()}`);
       expect(await accessibilityProblems(page)).toEqual([]);
     }

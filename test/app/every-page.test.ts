@@ -37,7 +37,7 @@ const states: readonly Shown[] = [
   })),
 ];
 const ofEngines = engines.flatMap(({ id }) =>
-  (["overview", "data"] as const).map((page): Shown => ({
+  (["overview", "balance", "consistency", "metrics"] as const).map((page): Shown => ({
     name: `${page} of ${id}`,
     place: { kind: "cluster", clusterId: `${id}/healthy`, page },
   })),
@@ -63,7 +63,7 @@ it("on every page nothing is in the way of anyone, in both colours, and no Chine
       await page.goto(
         frameAt(address, { ...looks[1], clusterIds: fleetAround(down, false), run: null, read: "long-ago" }, place),
       );
-      await page.getByText(place.kind === "fleet" ? "too old to rely on" : "Who copies from whom").waitFor();
+      await page.getByText(place.kind === "fleet" ? "too old to rely on" : "Topology").waitFor();
       expect
         .soft(await page.getByRole("button", { name: /Start pg-1|Fail over/ }).count(), "offered on old readings")
         .toBe(0);

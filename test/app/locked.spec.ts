@@ -395,7 +395,7 @@ test("a host's hostile words are shown as words, in the window and in the report
     .click();
   await expect(page.getByRole("heading", { level: 1, name: /cluster <img src=x/ })).toBeVisible();
   await page.getByRole("button", { name: "Read now" }).click();
-  for (const tab of ["Overview", "Servers", "Data", "Recoveries"]) {
+  for (const tab of ["Health", "Balance", "Consistency", "Metrics", "Servers", "Recoveries"]) {
     await page.getByRole("tab", { name: tab }).click();
     const seen = await page.evaluate(() => ({
       pictures: document.querySelectorAll("img, [onerror]").length,

@@ -45,10 +45,14 @@ test("a cluster is added from one host", async () => {
 
 test("balance and consistency show every member's word", async () => {
   const { page } = world();
-  await page.getByRole("tab", { name: "Data" }).click();
-  await expect(page.getByText("Connections", { exact: true })).toBeVisible();
-  await expect(page.getByText("all agree")).toHaveCount(3);
-  await picture(page, "4-data");
+  await page.getByRole("tab", { name: "Balance" }).click();
+  await expect(page.getByRole("button", { name: "Connections", pressed: true })).toBeVisible();
+  await expect(page.locator("rect.share")).toHaveCount(3);
+  expect(await accessibilityProblems(page)).toEqual([]);
+  await page.getByRole("tab", { name: "Consistency" }).click();
+  await expect(page.getByRole("heading", { name: "Consistent", exact: true })).toBeVisible();
+  await expect(page.getByText("3 of 3 match")).toHaveCount(3);
+  await picture(page, "4-consistency");
   expect(await accessibilityProblems(page)).toEqual([]);
 });
 
@@ -66,8 +70,8 @@ test("the logs are read, merged, explained, followed and filtered", async () => 
 });
 
 test("a killed primary is critical, fails over, and rejoins", async () => {
-  const { page, lab } = world();
-  await page.getByRole("tab", { name: "Overview" }).click();
+  const { app, page, lab, directory } = world();
+  await page.getByRole("tab", { name: "Health" }).click();
   await lab.killPrimary();
   await expect(page.getByRole("heading", { name: "No server accepts writes. Gone: keel-1." })).toBeVisible();
   await picture(page, "6-critical");
@@ -78,13 +82,22 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
   await page.getByRole("button", { name: "Acknowledge" }).click();
   await recover(page, "Bring keel-1 back as a standby", () => picture(page, "8-rejoin-plan"));
   await picture(page, "9-runs");
-  await page.getByRole("tab", { name: "Overview" }).click();
+  await page.getByRole("tab", { name: "Health" }).click();
   await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2);
   await expect(page.getByRole("tabpanel").getByRole("img", { name: /Critical \d/ })).toBeVisible();
   await picture(page, "10-after");
-  await page.getByRole("tab", { name: "Servers" }).click();
+  await page.getByRole("tab", { name: "Metrics" }).click();
+  await page.getByRole("checkbox", { name: /^CPU busy/ }).check();
   await expect(page.getByRole("img", { name: /^CPU busy, keel-1: lowest / })).toBeVisible();
   await expect(page.getByRole("img", { name: /^Connections, keel-3: lowest / })).toBeVisible();
+  const path = join(directory, "metrics.csv");
+  await app.evaluate(({ dialog }, filePath) => {
+    dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
+  }, path);
+  await page.getByRole("button", { name: "Export CSV" }).click();
+  await expect(page.getByText(`Written: ${path}`)).toBeVisible();
+  expect(readFileSync(path, "utf8")).toMatch(/^"\d{4}-[^"]+Z","Connections","keel-3","count",\d/m);
+  await page.getByRole("tab", { name: "Servers" }).click();
 });
 
 test("before a host is stopped it says what would follow, and what hands its role over", async () => {
@@ -96,12 +109,12 @@ test("before a host is stopped it says what would follow, and what hands its rol
   expect(await accessibilityProblems(page)).toEqual([]);
   await expect(page.getByRole("button", { name: /^Switch over to keel-/ })).toBeVisible();
   await page.goBack();
-  await expect(page.getByRole("tab", { name: "Overview" })).toBeVisible();
+  await expect(page.getByRole("tab", { name: "Health" })).toBeVisible();
 });
 
 test("a past moment shows what was known then, and nothing to act on", async () => {
   const { page } = world();
-  await page.getByRole("tab", { name: "Overview" }).click();
+  await page.getByRole("tab", { name: "Health" }).click();
   await allEvents(page);
   const outage = page.getByRole("listitem").filter({ hasText: "No server accepts writes. Gone: keel-1." });
   await outage.getByRole("button").first().click();
@@ -117,7 +130,7 @@ test("a past moment shows what was known then, and nothing to act on", async () 
   await expect(page.getByRole("heading", { name: "1 cluster is critical" })).toBeVisible();
   await page.getByRole("button", { name: "Open", exact: true }).click();
   await page.getByRole("button", { name: "Back to now" }).click();
-  await expect(page.getByRole("tab", { name: "Overview" })).toBeVisible();
+  await expect(page.getByRole("tab", { name: "Health" })).toBeVisible();
 });
 
 test("an event of the timeline leads to its lines in the logs", async () => {
@@ -181,7 +194,7 @@ test("settings change the language and the colours at once", async () => {
   await page.getByText("简体中文").click();
   await expect(page.getByRole("heading", { name: "设置" })).toBeVisible();
   await page.getByRole("button", { name: /demo/ }).click();
-  await expect(page.getByRole("tab", { name: "概览" })).toBeVisible();
+  await expect(page.getByRole("tab", { name: "健康" })).toBeVisible();
   await picture(page, "11-dark-chinese");
   expect(await accessibilityProblems(page)).toEqual([]);
 });
@@ -195,5 +208,5 @@ test("a core that is killed takes nothing of the window with it and comes back",
   process.kill(pid, "SIGKILL");
   await expect(page.getByText("核心已停止")).toBeVisible();
   await expect(page.getByText("核心已停止")).toBeHidden();
-  await expect(page.getByRole("tab", { name: "概览" })).toBeVisible();
+  await expect(page.getByRole("tab", { name: "健康" })).toBeVisible();
 });

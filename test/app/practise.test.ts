@@ -19,7 +19,7 @@ test("a failover is practised on a cluster whose primary was killed for it", () 
     await page.getByText("Practise a recovery").click();
     await page.getByText("npm run practise postgresql/switchover 4").scrollIntoViewIfNeeded();
     await picture(page, "practise");
-    await page.getByRole("tab", { name: "Overview" }).click();
+    await page.getByRole("tab", { name: "Health" }).click();
     const lastTime = page.locator(".outcomes").getByText(/^It took .* the last time, on practice$/);
     await lastTime.scrollIntoViewIfNeeded();
     await picture(page, "readiness-after");
@@ -27,7 +27,7 @@ test("a failover is practised on a cluster whose primary was killed for it", () 
 
 test("a host is prepared for maintenance by one plan, and brought back by another", () =>
   withPractice({ action: "postgresql/switchover" }, async (page) => {
-    await page.getByRole("tab", { name: "Overview" }).click();
+    await page.getByRole("tab", { name: "Health" }).click();
     await expect(page.getByText(/^The successor is/)).toBeVisible(patient);
     await picture(page, "readiness");
     await page.getByRole("tab", { name: "Servers" }).click();

@@ -21,10 +21,11 @@ export async function benchKafkaView(assessment: Assessment): Promise<void> {
       },
       [assessment, summaryOf(clusterOfCase(shownAs), assessment, null)] as const,
     );
-    for (const name of ["Overview", "Servers", "Data"]) {
-      await page.getByRole("tab", { name, exact: true }).click();
-      // Only the generated cluster has it.
-      await page.getByRole("main").getByText("k60").first().waitFor({ state: "attached" });
+    for (const name of ["Health", "Balance", "Consistency", "Metrics", "Servers"]) {
+      await page.getByRole("tab", { name }).click();
+      // Only the generated cluster has that many.
+      await page.getByText(`${assessment.members.length} servers`).first().waitFor();
+      await page.getByRole("tabpanel").locator("section").first().waitFor();
       console.log(`  its page ${name}: ${await scrolled(page)}`);
     }
   }, "real");

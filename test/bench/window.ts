@@ -58,8 +58,8 @@ export async function benchWindow(times: number): Promise<void> {
     }
     const before = await leftBehind(page, cost);
     for (let turn = 0; turn < times * 2; turn += 1)
-      for (const name of ["Servers", "Data", "Logs", "Recoveries", "Overview"])
-        await page.getByRole("tab", { name, exact: true }).click();
+      for (const name of ["Balance", "Consistency", "Metrics", "Servers", "Logs", "Recoveries", "Health"])
+        await page.getByRole("tab", { name }).click();
     const after = await leftBehind(page, cost);
     console.log(
       `  pages opened and closed ${times * 10} times: nodes ${before.nodes} before, ${after.nodes} after; listeners ${before.listeners}, ${after.listeners}`,

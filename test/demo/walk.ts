@@ -29,7 +29,7 @@ export async function walkMainJob(
     await page.getByRole("button", { name: "Acknowledge" }).click();
     console.log("Verified on fresh readings. Letting keel-1 rejoin.");
     await recover(page, "Bring keel-1 back as a standby", () => picture("4-rejoin"));
-    await page.getByRole("tab", { name: "Overview" }).click();
+    await page.getByRole("tab", { name: "Health" }).click();
     await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, patient);
     await picture("5-after");
     await app.evaluate(({ dialog }, path) => {

@@ -161,12 +161,7 @@ const everyLook: readonly Picture[] = looks.flatMap((look) => {
     ...runs.map((run) => of(`recovery-${run}`, down, recovery, { run })),
     ...allClusterIds().flatMap((clusterId) =>
       pages.map((page) =>
-        of(
-          `case-${clusterId.replace("/", "-")}-${page}`,
-          clusterId,
-          { kind: "cluster", clusterId, page },
-          { height: 1000 },
-        ),
+        of(`case-${clusterId.replace("/", "-")}-${page}`, clusterId, { kind: "cluster", clusterId, page }, {}),
       ),
     ),
   ];

@@ -19,6 +19,7 @@ import { createPerformer } from "../../main/recovery/perform";
 import { draftPlan, type PlanningParts } from "../../main/recovery/planning";
 import type { Access } from "../../main/ssh/access";
 import { commandLine } from "../../main/ssh/shell/launch";
+import { figuresOf } from "../../main/store/history-figures";
 import { replay } from "../engine/case";
 import { nowMs } from "./moment";
 import { allClusterIds, assessmentOfCase, clusterOfCase, engineOfCase, nameOfCase } from "./recorded-fleet";
@@ -294,19 +295,15 @@ function fakeHistory(
     // Nobody looked for a while.
     (atMs) => seed % 3 !== 0 || Math.abs(atMs - (untilMs - 30_000_000)) > 7_000_000,
   );
-  const figures = [...assessment.members, ...assessment.nodes].flatMap((row) =>
-    row.figures.map(({ name, figure }) => ({
-      id: `${"member" in row ? "member" : "node"}/${name}/${"member" in row ? row.member : row.node}`,
-      value: figure.state === "known" && typeof figure.value === "number" ? figure.value : null,
-    })),
-  );
+  const figures = figuresOf(assessment);
   return {
     stepMs,
     gapMs: stepMs * 3,
     untilMs,
     problem: null,
     series: series.map((one) => {
-      const last = figures.find(({ id }) => id === one)?.value ?? null;
+      const last = figures.get(one) ?? null;
+      const phase = seed + 23 * (one.codePointAt(one.length - 1) ?? 0);
       const points = times.flatMap((atMs, at): readonly HistoryPoint[] => {
         if (one === "level") {
           const place = levelPlaces.indexOf(atMs >= beganAt ? assessment.level : "ok");
@@ -314,7 +311,7 @@ function fakeHistory(
         }
         const value = atMs < beganAt ? (lagBefore[`${clusterId} ${one}`] ?? last) : last;
         if (value === null) return [];
-        const mean = value * (1 + 0.2 * Math.sin((at + seed) / 17) + 0.05 * Math.sin(at / 2.3));
+        const mean = value * (1 + 0.2 * Math.sin((at + phase) / 17) + 0.05 * Math.sin(at / 2.3));
         return [{ atMs, low: mean * 0.95, mean, high: mean * 1.05 }];
       });
       return { series: one, points };

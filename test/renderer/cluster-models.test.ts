@@ -74,7 +74,9 @@ describe("the course of the load", () => {
   it("is told by every engine that charts a rate or a count of clients", () => {
     expect(loadOf(recorded("postgresql", "healthy"))?.figure).toBe("postgresql/figure.connections");
     expect(loadOf(recorded("redis-cluster", "healthy"))?.figure).toBe("redis-cluster/figure.commandRate");
-    expect(loadOf(recorded("zookeeper", "healthy"))).toBeNull();
+    expect(loadOf(recorded("zookeeper", "healthy"))?.figure).toBe("zookeeper/figure.connections");
+    expect(loadOf(recorded("kafka", "healthy"))?.figure).toBe("kafka/figure.messages");
+    expect(loadOf({ ...recorded("kafka", "healthy"), members: [] })).toBeNull();
   });
 });
 

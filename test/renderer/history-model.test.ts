@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { levelPlaces } from "../../contract/history";
-import { chartTable, gapsOf, levelSpans, stretches } from "../../renderer/parts/history-model";
+import { listMetrics } from "../../contract/metrics";
+import { gapsOf, levelSpans, stretches } from "../../renderer/parts/history-model";
 import { assessmentAt } from "../store/assessments";
 
 const point = (atMs: number, value = 1) => ({ atMs, low: value, mean: value, high: value });
@@ -32,17 +33,17 @@ describe("the course of a figure", () => {
     ]);
   });
 
-  it("has a column only for what the engine wants charted", () => {
+  it("has a metric for every numeric figure, and for a charted one that is missing now", () => {
     const assessment = assessmentAt(0, 1);
-    expect(chartTable(assessment, "member").columns).toEqual([]);
     const [member] = assessment.members;
-    const charted = {
-      ...assessment,
-      members: [{ ...member!, figures: [{ ...member!.figures[0]!, charted: "bytes" as const }] }],
-    };
-    expect(chartTable(charted, "member")).toEqual({
-      columns: [{ figure: "postgresql/figure.lagBytes", unit: "bytes" }],
-      lines: [{ name: "db-2", series: ["member/postgresql/figure.lagBytes/db-2"] }],
-    });
+    const figure = { state: "missing", reason: { code: "probe/not-told", facts: {} }, evidence: null } as const;
+    const listWith = (more: object) =>
+      listMetrics({ ...assessment, members: [{ ...member!, figures: [{ ...member!.figures[0]!, ...more }] }] }).filter(
+        ({ group }) => group === "servers",
+      );
+    const lag = [{ unit: "bytes", lines: [{ subject: "db-2", series: "member/postgresql/figure.lagBytes/db-2" }] }];
+    expect(listWith({})).toMatchObject(lag);
+    expect(listWith({ figure, charted: "bytes" })).toMatchObject(lag);
+    expect(listWith({ figure })).toEqual([]);
   });
 });

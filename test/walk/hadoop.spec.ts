@@ -59,9 +59,9 @@ test("the active NameNode is killed: who took over, and why", async () => {
 
 test("the button of the finding brings it back as the standby", async () => {
   const { page } = launched;
-  await page.getByRole("tab", { name: "Overview" }).click();
+  await page.getByRole("tab", { name: "Health" }).click();
   await recover(page, "Restart n1:namenode", "5-start");
-  await page.getByRole("tab", { name: "Overview" }).click();
+  await page.getByRole("tab", { name: "Health" }).click();
   await expect(page.getByRole("row", { name: /n1:namenode standby/ })).toBeVisible();
 });
 
@@ -70,7 +70,7 @@ test("a DataNode is emptied", async () => {
   await page.getByRole("tab", { name: "Recoveries" }).click();
   await picture(page, "hadoop-6-offers");
   await recover(page, "Empty n3:datanode", "7-empty");
-  await page.getByRole("tab", { name: "Overview" }).click();
+  await page.getByRole("tab", { name: "Health" }).click();
   await expect(page.getByRole("row", { name: /n3:datanode emptied/ })).toBeVisible();
   await picture(page, "hadoop-8-emptied");
 });

@@ -3,8 +3,9 @@ import { IconArrowRight, IconChevronDown } from "@tabler/icons-react";
 import { Fragment, memo, type ReactElement } from "react";
 import { actsFor, choiceFor, type Act } from "../../../contract/acts";
 import type { Assessment } from "../../../contract/assessment";
-import { chainUnder, saidOf, worstFirst } from "../../../contract/findings";
+import { chainUnder, listDownMembers, saidOf, worstFirst } from "../../../contract/findings";
 import { mostEvidence, type Finding } from "../../../contract/health";
+import { listNames } from "../../../contract/verdicts";
 import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
 import { useThen } from "../../parts/clock";
@@ -52,6 +53,8 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   const { said, has, word } = useWords();
   const isNow = useThen().atMs === undefined && !assessment.isOld;
   const shown = choiceFor(finding, assessment.findings, assessment.recoveries);
+  // The headline states the impact, and often names the servers that notice it rather than those at fault.
+  const down = finding.subject.kind === "member" ? [] : listDownMembers(assessment.findings);
   const best = shown.find(({ objections }) => objections.length === 0);
   return (
     <section className="incident" data-level={finding.level} aria-label={word("ui/now")}>
@@ -61,6 +64,7 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
           {said(saidOf(finding, has))} <For sinceMs={finding.firstSeenAt} />
         </h2>
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
+        {down.length > 0 && <p className="strong">{word("ui/servers-down", { members: listNames(down) })}</p>}
         <Chain links={chainUnder(finding, assessment.findings)} />
         <Meaning finding={finding} isRemedyShown={isNow && best === undefined} />
         {isNow && <UnmonitoredActions clusterId={assessment.clusterId} code={finding.code} />}

@@ -1,12 +1,15 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/assessment";
 import { topologyOf } from "../../../contract/topology-of";
+import type { Verdict } from "../../../contract/verdicts";
 import { useWords } from "../../i18n/words";
 import { Then } from "../../parts/clock";
 import { useIsStale } from "../../parts/level-sign";
 import { TopologyDrawing } from "../../parts/topology";
+import { VerdictBanner } from "../../parts/verdict-banner";
 import { useUnchanged } from "../../state/use-unchanged";
 import { Findings } from "./findings";
+import { KeyFigures } from "./key-figures";
 import { Servers } from "./servers";
 import { Timeline } from "./timeline";
 import { loadOf } from "./timeline-model";
@@ -36,6 +39,15 @@ export function Overview({ assessment, atMs }: OverviewProps): ReactElement {
   );
 }
 
+/** The verdict of a cluster without findings. Problems on hosts in maintenance are not findings, so they are counted here. */
+function describeHealthy({ level, members, setAside }: Assessment): Verdict {
+  const detail =
+    setAside.length > 0
+      ? { code: "ui/healthy.set-aside", facts: { count: setAside.length } }
+      : { code: "ui/healthy.detail", facts: { count: members.length } };
+  return { level, headline: { code: `ui/level.${level}`, facts: {} }, details: [detail], findings: [], action: null };
+}
+
 function Known({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { word } = useWords();
   const { clusterId, findings, recoveries, tolerances, ifGone } = assessment;
@@ -51,6 +63,8 @@ function Known({ assessment }: { readonly assessment: Assessment }): ReactElemen
         isOld={isOld}
         recoveries={isOld ? noRecoveries : recoveries}
       />
+      {findings.length === 0 && <VerdictBanner verdict={describeHealthy(assessment)} assessment={assessment} />}
+      <KeyFigures assessment={assessment} />
       <div className="columns">
         <section className="card pad">
           <h2 style={{ marginBottom: 10 }}>{word(isCopied ? "ui/topology" : "ui/topology-roles")}</h2>

@@ -1,5 +1,5 @@
 import { Anchor } from "@mantine/core";
-import { lazy, Suspense, type ReactElement } from "react";
+import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/assessment";
 import type { NodeView } from "../../../contract/health";
 import { useWords } from "../../i18n/words";
@@ -9,11 +9,7 @@ import { At } from "../../parts/time";
 import { go } from "../../state/store";
 import { Servers } from "./servers";
 
-const HistorySection = lazy(() =>
-  import("../../parts/history-chart").then((file) => ({ default: file.HistorySection })),
-);
-
-/** Members, their hosts with the way to each, and how their figures went. */
+/** The members, and their hosts with the route to each. */
 export function ServersPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { word } = useWords();
   return (
@@ -27,9 +23,6 @@ export function ServersPage({ assessment }: { readonly assessment: Assessment })
           ))}
         </div>
       </section>
-      <Suspense fallback={<p className="dim">{word("ui/loading")}</p>}>
-        <HistorySection assessment={assessment} />
-      </Suspense>
     </>
   );
 }

@@ -1,8 +1,9 @@
 import type { Assessment } from "../../../contract/assessment";
 import type { Unit } from "../../../contract/figure";
 import type { Level } from "../../../contract/health";
-import { seriesId, type History } from "../../../contract/history";
+import type { History } from "../../../contract/history";
 import { bySeverity } from "../../../contract/level";
+import { listMetrics } from "../../../contract/metrics";
 import { dateFormat } from "../../../contract/format";
 import type { Language } from "../../../contract/sentence";
 import type { Span } from "../../parts/history-model";
@@ -15,25 +16,19 @@ export interface Load {
   readonly series: readonly string[];
 }
 
-/** What tells work best comes first: a rate, then a count of clients, then the processors. */
-const telling = [/(?:Rate|requests|commits)$/, /connections$/, /cpu$/];
+/** The best sign of work comes first: a rate, then a count of clients or jobs, then CPU. */
+const workMetrics = [/\.(?:commandRate|requests|commits|messages)$/, /\.(?:connections|containers)$/, /\.cpu$/];
+/** One history request carries at most 200 series. */
+const maxLoadSeries = 199;
 
-/** Pure. Null where the engine charts nothing that tells of work. */
-export function loadOf({ members, nodes }: Assessment): Load | null {
-  const rows = [
-    ...members.map(({ member, figures }) => ({ kind: "member" as const, name: member, figures })),
-    ...nodes.map(({ node, figures }) => ({ kind: "node" as const, name: node, figures })),
-  ];
-  const charted = rows.flatMap(({ kind, name, figures }) =>
-    figures.flatMap(({ name: figure, charted: unit }) => (unit === undefined ? [] : [{ kind, name, figure, unit }])),
+/** Null if the engine has no such metric. A sum over only some servers would mislead, so a metric with too many is passed over. */
+export function loadOf(assessment: Assessment): Load | null {
+  const metrics = listMetrics(assessment).filter(
+    ({ group, lines }) => (group === "servers" || group === "hosts") && lines.length <= maxLoadSeries,
   );
-  for (const pattern of telling) {
-    const first = charted.find(({ figure }) => pattern.test(figure));
-    if (first === undefined) continue;
-    const series = charted.filter(({ figure }) => figure === first.figure).map(seriesId);
-    return { figure: first.figure, unit: first.unit, series };
-  }
-  return null;
+  const [first] = workMetrics.flatMap((pattern) => metrics.filter(({ id }) => pattern.test(id)));
+  if (first === undefined) return null;
+  return { figure: first.labels[0] ?? "", unit: first.unit, series: first.lines.map(({ series }) => series) };
 }
 
 export interface LoadPoint {

@@ -2,6 +2,7 @@ import { memo, useRef, useState, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/assessment";
 import { saidOf } from "../../../contract/findings";
 import { environments, type Environment } from "../../../contract/inventory";
+import { ageStatus, unknownStatus } from "../../../contract/status";
 import { useWords } from "../../i18n/words";
 import { useClock, useThen } from "../../parts/clock";
 import { DayStrip } from "../../parts/day-strip";
@@ -75,6 +76,11 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
               {word(code)}
             </span>
           ))}
+          {(["balance", "consistency"] as const).map((aspect) => (
+            <span key={aspect} role="columnheader" className="aspect">
+              {word(`ui/${aspect}`)}
+            </span>
+          ))}
           {/* Its strip ends now, whatever moment is shown. */}
           {isNow ? <span role="columnheader">{word("ui/health-day")}</span> : <span role="cell" />}
           {["ui/spare", "ui/hosts"].map((code) => (
@@ -137,6 +143,8 @@ const FleetRow = memo(function FleetRow({
       <span role="cell">
         <Now cluster={cluster} isOld={isOld} />
       </span>
+      <AspectCell cluster={cluster} aspect="balance" />
+      <AspectCell cluster={cluster} aspect="consistency" />
       <span role="cell">{then.atMs === undefined && <DayStrip clusterId={clusterId} />}</span>
       <span
         role="cell"
@@ -151,6 +159,23 @@ const FleetRow = memo(function FleetRow({
     </div>
   );
 });
+
+function AspectCell(props: {
+  readonly cluster: ClusterSummary;
+  readonly aspect: "balance" | "consistency";
+}): ReactElement {
+  const { cluster, aspect } = props;
+  const { word } = useWords();
+  const level = useClock((now) => ageStatus(cluster.status ?? unknownStatus, cluster, now)[aspect]);
+  const text = word(`ui/${aspect}`) + word("ui/colon") + word(`ui/level.${level}`);
+  return (
+    <span role="cell" className="aspect" aria-label={text}>
+      <span className="row" aria-hidden>
+        <LevelSign level={level} />
+      </span>
+    </span>
+  );
+}
 
 /** What is to be said of a cluster, and of one that is well only whom nobody could replace. */
 function Now({ cluster, isOld }: { readonly cluster: ClusterSummary; readonly isOld: boolean }): ReactElement | null {

@@ -10,13 +10,14 @@ import { Then } from "../../parts/clock";
 import { At } from "../../parts/time";
 import type { Page } from "../../state/place";
 import { useStore } from "../../state/store";
-import { DataPage } from "../cluster/data-page";
+import { BalancePage } from "../balance/balance-page";
 import { Overview } from "../cluster/overview";
 import { Servers } from "../cluster/servers";
+import { ConsistencyPage } from "../consistency/consistency-page";
 
 interface ClusterThenProps {
   readonly clusterId: string;
-  readonly page: Exclude<Page, "logs">;
+  readonly page: Exclude<Page, "logs" | "metrics">;
   readonly atMs: number;
 }
 
@@ -73,8 +74,10 @@ function PageThen({
       return <Overview assessment={assessment} atMs={atMs} />;
     case "servers":
       return <Servers assessment={assessment} />;
-    case "data":
-      return <DataPage assessment={assessment} />;
+    case "balance":
+      return <BalancePage assessment={assessment} />;
+    case "consistency":
+      return <ConsistencyPage assessment={assessment} />;
     case "recovery":
       return <RunsThen clusterId={assessment.clusterId} atMs={atMs} />;
   }

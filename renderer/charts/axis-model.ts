@@ -1,0 +1,40 @@
+import type { Unit } from "../../contract/figure";
+import { formatUnit, numberFormat } from "../../contract/format";
+import type { Language } from "../../contract/sentence";
+
+const durationStepsMs = [
+  1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_200, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400,
+].map((seconds) => seconds * 1_000);
+
+/** Round values from zero to at least `max`, in the steps of the unit: powers of two for bytes, clock steps for durations. */
+export function chooseTicks(max: number, unit: Unit, intervals = 4): number[] {
+  if (!(max > 0) || !Number.isFinite(max)) return [0, unit === "ratio" ? 0.01 : 1];
+  const step = chooseStep(max / intervals, unit);
+  return Array.from({ length: Math.ceil(max / step - 1e-9) + 1 }, (_, at) => Number((at * step).toPrecision(12)));
+}
+
+function chooseStep(least: number, unit: Unit): number {
+  if (unit === "bytes" || unit === "bytes-per-second") return 2 ** Math.max(0, Math.ceil(Math.log2(least)));
+  const clockStep = unit === "duration" && least > 500 ? durationStepsMs.find((step) => step >= least) : undefined;
+  if (clockStep !== undefined) return clockStep;
+  const power = 10 ** Math.floor(Math.log10(least));
+  const factors = unit === "ratio" ? [1, 2, 2.5, 5] : [1, 2, 5];
+  const step = power * (factors.find((factor) => factor * power >= least) ?? 10);
+  // Durations are shown in whole milliseconds.
+  return unit === "duration" ? Math.max(1, step) : step;
+}
+
+/** A value short enough for an axis or the top of a bar. */
+export function formatShort(value: number, unit: Unit, language: Language): string {
+  if ((unit !== "count" && unit !== "per-second") || Math.abs(value) < 10_000)
+    return formatUnit(unit === "count" && Math.abs(value) >= 10 ? Math.round(value) : value, unit, language);
+  const short = numberFormat(language, { notation: "compact", maximumFractionDigits: 1 }).format(value);
+  return unit === "count" ? short : `${short}/s`;
+}
+
+/** A limit far above all values would flatten every line, so the axis includes it only within this factor. */
+const maxLimitFactor = 20;
+
+export function includeLimit(max: number, limit: number | null): number {
+  return limit !== null && (max === 0 || limit <= max * maxLimitFactor) ? Math.max(max, limit) : max;
+}

@@ -1,0 +1,66 @@
+import { lazy, memo, Suspense, useMemo, useState, type ReactElement } from "react";
+import type { Assessment } from "../../contract/assessment";
+import type { Metric } from "../../contract/metrics";
+import { useWords } from "../i18n/words";
+import { useThen } from "../parts/clock";
+import { wholeSpan } from "../parts/history-model";
+import { useHistory } from "../parts/use-history";
+import { go } from "../state/store";
+import { levelSeries, type ChartSpec } from "./series-model";
+import { useOpenLogs } from "./shared";
+import { useChartSpecs } from "./use-chart-specs";
+
+const TimeChart = lazy(() => import("./time-chart").then((file) => ({ default: file.TimeChart })));
+const height = 150;
+const spansMs = { hour: 3_600_000, week: 7 * 86_400_000 } as const;
+
+interface MetricCardProps {
+  readonly assessment: Assessment;
+  readonly metric: Metric;
+  readonly span: keyof typeof spansMs;
+}
+
+/** The recent history of one metric, with a link to the Metrics tab. A past moment has none, because the chart ends now. */
+export function MetricCard({ assessment, metric, span }: MetricCardProps): ReactElement | null {
+  const [spec] = useChartSpecs(assessment, [metric]);
+  const isNow = useThen().atMs === undefined;
+  return spec !== undefined && isNow ? <Card clusterId={assessment.clusterId} spec={spec} span={span} /> : null;
+}
+
+const Card = memo(function Card(props: {
+  readonly clusterId: string;
+  readonly spec: ChartSpec;
+  readonly span: keyof typeof spansMs;
+}): ReactElement {
+  const { clusterId, spec, span } = props;
+  const { word, said } = useWords();
+  const [isHovered, setHovered] = useState(false);
+  const series = [levelSeries, ...spec.lines.map((line) => line.series)];
+  const history = useHistory(clusterId, series, spansMs[span], { refreshMs: 30_000, isPaused: isHovered });
+  const window = useMemo(() => history && wholeSpan(history, levelSeries, spansMs[span]), [history, span]);
+  const openLogs = useOpenLogs(clusterId);
+  const loading = (
+    <p className="chart-empty" style={{ height: height + 20 }}>
+      {word("ui/loading")}
+    </p>
+  );
+  return (
+    <section className="card pad" onPointerEnter={() => setHovered(true)} onPointerLeave={() => setHovered(false)}>
+      <Suspense fallback={loading}>
+        {history === null || window === null ? loading : <TimeChart {...{ spec, history, window, height, openLogs }} />}
+      </Suspense>
+      {history?.problem != null && (
+        <p className="told small" data-level="degraded">
+          {said(history.problem)}
+        </p>
+      )}
+      <button
+        type="button"
+        className="plain-button link small"
+        onClick={() => go({ kind: "cluster", clusterId, page: "metrics", metric: spec.id })}
+      >
+        {word("ui/chart.open")}
+      </button>
+    </section>
+  );
+});

@@ -1,0 +1,17 @@
+import { useCallback } from "react";
+import { useWords } from "../i18n/words";
+import { go } from "../state/store";
+
+/** The space beside every time plot, so that the health strip and the charts below it line up. */
+export const plotMargin = { left: 68, right: 14 } as const;
+
+export const axisText = { fill: "var(--dim)" } as const;
+
+export function useMetricLabel(): (metric: { readonly labels: readonly string[] }) => string {
+  const { word } = useWords();
+  return ({ labels }) => labels.map((code) => word(code)).join(word("ui/colon"));
+}
+
+export function useOpenLogs(clusterId: string): (atMs: number) => void {
+  return useCallback((atMs) => go({ kind: "cluster", clusterId, page: "logs", atMs }), [clusterId]);
+}

@@ -1,0 +1,230 @@
+import { memo, useId, useMemo, type ReactElement } from "react";
+import {
+  Area,
+  CartesianGrid,
+  ComposedChart,
+  Line,
+  ReferenceArea,
+  ReferenceLine,
+  Tooltip,
+  XAxis,
+  YAxis,
+} from "recharts";
+import { formatUnit } from "../../contract/format";
+import type { Level } from "../../contract/health";
+import type { History } from "../../contract/history";
+import { useWords } from "../i18n/words";
+import type { Span } from "../parts/history-model";
+import { clockTime } from "../parts/time-model";
+import { tickText, ticksOf } from "../views/cluster/timeline-model";
+import { chooseTicks, formatShort, includeLimit } from "./axis-model";
+import { buildRows, findGaps, findPoints, indexUsualRange, type ChartRow, type ChartSpec } from "./series-model";
+import { axisText, plotMargin, useMetricLabel } from "./shared";
+
+export interface ChartEvent {
+  readonly atMs: number;
+  readonly level: Level;
+  readonly text: string;
+}
+
+interface TimeChartProps {
+  readonly spec: ChartSpec;
+  readonly history: History;
+  /** The last days, for the usual range. */
+  readonly week?: History | null;
+  readonly window: Span;
+  readonly events?: readonly ChartEvent[];
+  readonly height: number;
+  readonly syncId?: string;
+  readonly openLogs: (atMs: number) => void;
+}
+
+const noEvents: readonly ChartEvent[] = [];
+
+/** The history of one metric, with a line per server. It is drawn again only when its history or window changes. */
+export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactElement {
+  const { spec, history, week = null, window, events = noEvents, height, syncId, openLogs } = props;
+  const { word, language } = useWords();
+  const label = useMetricLabel()(spec);
+  const hatch = useId();
+  const { unit, limit } = spec;
+  const { lines, rows } = useMemo(() => {
+    const drawn = spec.lines.flatMap((line) => {
+      const points = findPoints(history, line.series).filter(
+        ({ atMs }) => atMs >= window.fromMs && atMs <= window.untilMs,
+      );
+      if (points.length === 0) return [];
+      const usual = indexUsualRange(findPoints(week, line.series));
+      const low = Math.min(...points.map((point) => point.low));
+      return [{ ...line, usual, low, high: Math.max(...points.map((point) => point.high)) }];
+    });
+    const names = drawn.map(({ series }) => series);
+    return { lines: drawn, rows: buildRows(history, names, window) };
+  }, [spec, history, week, window]);
+  const gaps = findGaps(history, window);
+  const max = Math.max(0, ...rows.map(({ values }) => Math.max(0, ...values.map((value) => value ?? 0))));
+  const min = Math.min(0, ...lines.map(({ low }) => low));
+  const positive = chooseTicks(includeLimit(Math.max(max, -min), limit), unit, height < 130 ? 2 : 4);
+  const ticks = min < 0 ? [-(positive.at(-1) ?? 1), 0, positive.at(-1) ?? 1] : positive;
+  const top = ticks.at(-1) ?? 1;
+  const format = (value: number): string => formatShort(value, unit, language);
+  const describe = ({ subject, low, high }: (typeof lines)[number]): string =>
+    `${subject === "" ? label : label + word("ui/comma") + subject}: ${word("ui/history-told", { low: format(low), high: format(high), gaps: gaps.length })}`;
+  return (
+    <figure className="chart" aria-label={label}>
+      <figcaption className="row between wraps">
+        <span>
+          <span className="strong">{label}</span>{" "}
+          {limit !== null && limit > top && (
+            <span className="dim small">{word("ui/chart.limit", { limit: format(limit) })}</span>
+          )}{" "}
+          {spec.omitted > 0 && <span className="dim small">{word("ui/chart.omitted", { count: spec.omitted })}</span>}
+        </span>
+        <span className="legend">
+          {lines.map((line) => (
+            <span key={line.series} role="img" aria-label={describe(line)}>
+              <i style={{ background: `var(--series-${line.colour})` }} />
+              <b>{line.subject}</b> {word("ui/chart.max", { max: format(line.high) })}
+            </span>
+          ))}
+        </span>
+      </figcaption>
+      {lines.length === 0 ? (
+        <p className="chart-empty" style={{ height }}>
+          {word("ui/chart.empty")}
+        </p>
+      ) : (
+        <ComposedChart
+          responsive
+          width="100%"
+          height={height}
+          data={rows}
+          title={label}
+          {...(syncId !== undefined && { syncId })}
+          margin={{ top: 8, right: plotMargin.right, bottom: 0, left: 0 }}
+          onClick={({ activeLabel }) => activeLabel !== undefined && openLogs(Math.round(Number(activeLabel)))}
+        >
+          <defs>
+            <pattern id={hatch} width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
+              <rect width="1.5" height="6" fill="var(--line2)" />
+            </pattern>
+          </defs>
+          <CartesianGrid vertical={false} stroke="var(--line)" />
+          <XAxis
+            dataKey="atMs"
+            type="number"
+            domain={[window.fromMs, window.untilMs]}
+            allowDataOverflow
+            ticks={[...ticksOf(window)]}
+            tickFormatter={(atMs: number) => tickText(atMs, window, language)}
+            tick={axisText}
+            tickLine={false}
+            stroke="var(--line2)"
+            height={20}
+          />
+          <YAxis
+            domain={[ticks[0] ?? 0, top]}
+            allowDataOverflow
+            ticks={ticks}
+            interval={0}
+            tickFormatter={format}
+            tick={axisText}
+            tickLine={false}
+            axisLine={false}
+            width={plotMargin.left}
+          />
+          {gaps.map(({ fromMs, untilMs }) => (
+            <ReferenceArea key={fromMs} x1={fromMs} x2={untilMs} fill={`url(#${hatch})`} fillOpacity={0.7} />
+          ))}
+          {week !== null &&
+            lines.map(({ series, colour, usual }) => (
+              <Area
+                key={series}
+                dataKey={({ atMs }: ChartRow) => usual(atMs)}
+                type="step"
+                stroke="none"
+                fill={`var(--series-${colour})`}
+                fillOpacity={0.08}
+                activeDot={false}
+                isAnimationActive={false}
+              />
+            ))}
+          {events.map(({ atMs, level, text }) => (
+            <ReferenceLine key={`${atMs} ${text}`} x={atMs} stroke={`var(--${level})`} strokeDasharray="3 3" />
+          ))}
+          {limit !== null && limit <= top && (
+            <ReferenceLine
+              y={limit}
+              stroke="var(--degraded)"
+              strokeDasharray="4 3"
+              label={{
+                value: word("ui/chart.limit", { limit: format(limit) }),
+                position: "insideTopRight",
+                fill: "var(--degraded-text)",
+              }}
+            />
+          )}
+          {lines.map(({ series, colour }, at) => (
+            <Line
+              key={series}
+              dataKey={({ values }: ChartRow) => values[at]}
+              stroke={`var(--series-${colour})`}
+              strokeWidth={1.5}
+              // Round caps make a single reading between two gaps visible.
+              strokeLinecap="round"
+              dot={false}
+              activeDot={{ r: 3 }}
+              isAnimationActive={false}
+            />
+          ))}
+          <Tooltip
+            isAnimationActive={false}
+            filterNull={false}
+            wrapperStyle={{ zIndex: 2 }}
+            content={({ label: atMs }) => (
+              <Values row={rows.find((row) => row.atMs === atMs)} {...{ lines, unit, events, window }} />
+            )}
+          />
+        </ComposedChart>
+      )}
+    </figure>
+  );
+});
+
+interface ValuesProps extends Pick<ChartSpec, "lines" | "unit"> {
+  readonly row: ChartRow | undefined;
+  readonly events: readonly ChartEvent[];
+  readonly window: Span;
+}
+
+function Values({ row, lines, unit, events, window }: ValuesProps): ReactElement | null {
+  const { word, language } = useWords();
+  if (row === undefined) return null;
+  const nearMs = (window.untilMs - window.fromMs) / 100;
+  return (
+    <div className="chart-tip">
+      <b>{clockTime(row.atMs, window.untilMs, language, true)}</b>
+      {lines.map(({ series, subject, colour }, at) => {
+        const value = row.values[at] ?? null;
+        return (
+          <div key={series} className="row between">
+            <span className="cut">
+              <i style={{ background: `var(--series-${colour})` }} />
+              {subject}
+            </span>
+            <b>{value === null ? word("ui/missing") : formatUnit(value, unit, language)}</b>
+          </div>
+        );
+      })}
+      {events
+        .filter(({ atMs }) => Math.abs(atMs - row.atMs) <= nearMs)
+        .slice(0, 3)
+        .map(({ atMs, text, level }) => (
+          <div key={`${atMs} ${text}`} className="told" data-level={level}>
+            {text}
+          </div>
+        ))}
+      <div className="dim">{word("ui/chart.click")}</div>
+    </div>
+  );
+}

@@ -1,0 +1,31 @@
+import { useMemo } from "react";
+import type { Assessment } from "../../contract/assessment";
+import type { Metric } from "../../contract/metrics";
+import { useUnchanged } from "../state/use-unchanged";
+import { rankSubjects, specifyChart, type ChartSpec } from "./series-model";
+
+/** Charts that stay the same objects from poll to poll. `servers` limits the lines of servers and hosts; null shows the highest. */
+export function useChartSpecs(
+  { members }: Assessment,
+  metrics: readonly Metric[],
+  servers: readonly string[] | null = null,
+): readonly ChartSpec[] {
+  const subjects = JSON.stringify(metrics.map(({ id, lines }) => [id, lines.map(({ subject }) => subject).sort()]));
+  // The ranking is fixed until the subjects change. Otherwise lines would come and go with every poll.
+  // oxlint-disable-next-line react-hooks/exhaustive-deps
+  const rankings = useMemo(() => metrics.map(rankSubjects), [subjects]);
+  const chosen = members.filter(({ member }) => servers?.includes(member));
+  return useUnchanged(
+    metrics.map((metric, at) => {
+      const names = (some: typeof members): string[] =>
+        some.map(({ member, node }) => (metric.group === "hosts" ? node : member));
+      const isFiltered = servers !== null && (metric.group === "servers" || metric.group === "hosts");
+      const wanted = (rankings[at] ?? []).filter((subject) => !isFiltered || names(chosen).includes(subject));
+      const sorted =
+        metric.group === "cluster"
+          ? metric.lines.toSorted((one, other) => one.subject.localeCompare(other.subject))
+          : metric.lines;
+      return specifyChart({ ...metric, lines: sorted }, wanted, names(members));
+    }),
+  );
+}

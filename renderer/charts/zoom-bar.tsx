@@ -1,0 +1,87 @@
+import { memo, useMemo, type ReactElement } from "react";
+import { Brush, Line, LineChart } from "recharts";
+import type { History } from "../../contract/history";
+import { useWords } from "../i18n/words";
+import type { Span } from "../parts/history-model";
+import { clockTime } from "../parts/time-model";
+import { buildRows, type ChartRow, type ChartSpec } from "./series-model";
+import { plotMargin } from "./shared";
+
+interface ZoomBarProps {
+  readonly spec: ChartSpec;
+  readonly history: History;
+  readonly whole: Span;
+  readonly zoom: Span | null;
+  readonly setZoom: (zoom: Span | null) => void;
+}
+
+/** The whole period in miniature, with two handles that select the window of all charts. */
+export const ZoomBar = memo(function ZoomBar({ spec, history, whole, zoom, setZoom }: ZoomBarProps): ReactElement {
+  const { word, language } = useWords();
+  const rows = useMemo(
+    () =>
+      buildRows(
+        history,
+        spec.lines.map(({ series }) => series),
+        whole,
+      ),
+    [history, spec, whole],
+  );
+  const last = rows.length - 1;
+  if (last < 2) return <></>;
+  return (
+    <div className="zoom-bar">
+      <span className="dim small">{word("ui/chart.zoom")}</span>
+      <LineChart
+        responsive
+        width="100%"
+        height={32}
+        data={rows}
+        accessibilityLayer={false}
+        margin={{ top: 0, bottom: 0, ...plotMargin }}
+      >
+        <Brush
+          dataKey="atMs"
+          height={30}
+          travellerWidth={8}
+          ariaLabel={word("ui/chart.zoom")}
+          stroke="var(--blue)"
+          fill="var(--soft)"
+          startIndex={
+            zoom === null
+              ? 0
+              : Math.max(
+                  0,
+                  rows.findIndex(({ atMs }) => atMs >= zoom.fromMs),
+                )
+          }
+          endIndex={
+            zoom === null
+              ? last
+              : Math.max(
+                  0,
+                  rows.findLastIndex(({ atMs }) => atMs <= zoom.untilMs),
+                )
+          }
+          tickFormatter={(atMs: number) => clockTime(atMs, whole.untilMs, language, false)}
+          onChange={({ startIndex, endIndex }) => {
+            const [from, until] = [rows[startIndex], rows[endIndex]];
+            if (from === undefined || until === undefined || startIndex === endIndex) return;
+            setZoom(startIndex === 0 && endIndex === last ? null : { fromMs: from.atMs, untilMs: until.atMs });
+          }}
+        >
+          <LineChart accessibilityLayer={false}>
+            <Line
+              dataKey={({ values }: ChartRow) =>
+                values.every((value) => value === null) ? null : Math.max(...values.map((value) => value ?? 0))
+              }
+              stroke="var(--dim)"
+              dot={false}
+              isAnimationActive={false}
+            />
+          </LineChart>
+        </Brush>
+      </LineChart>
+    </div>
+  );
+});

@@ -1,0 +1,143 @@
+import { IconChevronDown, IconChevronUp } from "@tabler/icons-react";
+import {
+  createColumnHelper,
+  createSortedRowModel,
+  rowSortingFeature,
+  sortFn_alphanumeric,
+  sortFn_basic,
+  tableFeatures,
+  useTable,
+} from "@tanstack/react-table";
+import { useVirtualizer } from "@tanstack/react-virtual";
+import { useMemo, useRef, useState, type ReactElement, type ReactNode } from "react";
+import { useWords } from "../i18n/words";
+import { matches } from "../views/fleet/fleet-model";
+import { SearchField } from "./search-field";
+
+export interface DataColumn<Row> {
+  readonly label: string;
+  /** What the column is sorted and searched by. Rows without a value come last in both directions. */
+  readonly value: (row: Row) => string | number | undefined;
+  readonly cell?: (row: Row) => ReactNode;
+}
+
+interface DataTableProps<Row> {
+  readonly title: string;
+  readonly note?: ReactNode;
+  /** The first column names the row. Keep the list stable between renders. */
+  readonly columns: readonly DataColumn<Row>[];
+  readonly rows: readonly Row[];
+  readonly maxHeight?: number | string;
+}
+
+const features = tableFeatures({ rowSortingFeature, sortedRowModel: createSortedRowModel() });
+const rowHeight = 33;
+/** Fewer rows need no search field. */
+const minSearchRows = 6;
+/** Fewer rows are all drawn, so that screen readers and the browser's search see them. */
+const minVirtualRows = 50;
+
+/** A card with a list that can be searched and sorted. Of a long list only the visible rows are drawn. */
+export function DataTable<Row extends object>(props: DataTableProps<Row>): ReactElement {
+  const { title, note, columns, rows, maxHeight = 400 } = props;
+  const { word } = useWords();
+  const [text, setText] = useState("");
+  const data = useMemo(
+    () =>
+      rows
+        .filter(
+          (row) =>
+            text === "" ||
+            matches(
+              text,
+              columns.map(({ value }) => String(value(row) ?? "")),
+            ),
+        )
+        .map((row) => ({ values: columns.map(({ value }) => value(row)), row: row as object })),
+    [rows, columns, text],
+  );
+  const definitions = useMemo(() => {
+    const helper = createColumnHelper<typeof features, (typeof data)[number]>();
+    return helper.columns(
+      columns.map((_column, at) =>
+        helper.accessor(({ values }) => values[at], {
+          id: String(at),
+          sortUndefined: "last",
+          sortDescFirst: false,
+          sortFn: (one, other, id) =>
+            (typeof one.getValue(id) === "number" ? sortFn_basic : sortFn_alphanumeric)(one, other, id),
+        }),
+      ),
+    );
+  }, [columns]);
+  const table = useTable({ features, columns: definitions, data });
+  const sorted = table.getRowModel().rows;
+  const scroller = useRef<HTMLDivElement>(null);
+  const isVirtual = sorted.length >= minVirtualRows;
+  const virtual = useVirtualizer({
+    enabled: isVirtual,
+    count: sorted.length,
+    getScrollElement: () => scroller.current,
+    estimateSize: () => rowHeight,
+    overscan: 8,
+  });
+  const items = virtual.getVirtualItems();
+  const [first, end] = isVirtual ? [items[0]?.index ?? 0, (items.at(-1)?.index ?? 20) + 1] : [0, sorted.length];
+  return (
+    <section className="card">
+      <div className="card-head">
+        <h2>
+          {title} {rows.length >= minSearchRows && <span className="dim count">{rows.length}</span>}
+        </h2>
+        <span className="row">
+          {note}
+          {(rows.length >= minSearchRows || text !== "") && (
+            <SearchField label={word("ui/filter")} text={text} setText={setText} />
+          )}
+        </span>
+      </div>
+      <div ref={scroller} className="data-table" style={{ maxHeight }} tabIndex={0} role="group" aria-label={title}>
+        <table className={isVirtual ? "facts single-line" : "facts"} aria-rowcount={sorted.length + 1}>
+          <thead>
+            <tr>
+              {table.getAllLeafColumns().map((column, at) => {
+                const order = column.getIsSorted();
+                const Sign = order === "desc" ? IconChevronDown : IconChevronUp;
+                return (
+                  <th
+                    key={column.id}
+                    aria-sort={order === false ? "none" : order === "asc" ? "ascending" : "descending"}
+                  >
+                    <button type="button" className="plain-button" onClick={() => column.toggleSorting()}>
+                      {columns[at]?.label}
+                      {order !== false && <Sign size={12} aria-hidden />}
+                    </button>
+                  </th>
+                );
+              })}
+            </tr>
+          </thead>
+          <tbody>
+            {first > 0 && <tr aria-hidden style={{ height: first * rowHeight }} />}
+            {sorted.slice(first, end).map(({ id, original }, index) => (
+              <tr key={id} aria-rowindex={first + index + 2}>
+                {columns.map(({ cell }, at) => {
+                  const content = cell === undefined ? original.values[at] : cell(original.row as Row);
+                  return at === 0 ? (
+                    <th key={at} scope="row">
+                      {content}
+                    </th>
+                  ) : (
+                    <td key={at}>{content}</td>
+                  );
+                })}
+              </tr>
+            ))}
+            {end < sorted.length && <tr aria-hidden style={{ height: (sorted.length - end) * rowHeight }} />}
+          </tbody>
+        </table>
+        {sorted.length === 0 && <p className="pad dim">{word("ui/find.nothing")}</p>}
+      </div>
+    </section>
+  );
+}

@@ -1,0 +1,234 @@
+import { memo, type ReactElement } from "react";
+import {
+  Bar,
+  BarChart,
+  CartesianGrid,
+  ReferenceArea,
+  ReferenceDot,
+  ReferenceLine,
+  Tooltip,
+  XAxis,
+  YAxis,
+  type BarShapeProps,
+} from "recharts";
+import type { BalanceLimits } from "../../../contract/balance-limits";
+import type { Unit } from "../../../contract/figure";
+import { formatUnit } from "../../../contract/format";
+import { chooseTicks, formatShort } from "../../charts/axis-model";
+import { axisText } from "../../charts/shared";
+import { useWords } from "../../i18n/words";
+import { countBins, maxBars, type ShareBar } from "./balance-model";
+
+interface BalanceChartProps {
+  readonly label: string;
+  readonly unit: Unit;
+  readonly bars: readonly ShareBar[];
+  readonly limits: BalanceLimits | null;
+}
+
+const height = 270;
+const axisWidth = 64;
+const marginRight = 96;
+
+/** A bar per server against the mean and the allowed range. A server that was not read has a dashed outline, never a zero. */
+export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps): ReactElement {
+  const { label, unit, bars, limits } = props;
+  const { word, language } = useWords();
+  const max = Math.max(limits?.high ?? 0, ...bars.map(({ value, after }) => Math.max(value ?? 0, after ?? 0)));
+  const ticks = chooseTicks(unit === "ratio" && max <= 1 ? Math.min(1, max * 1.1) : max * 1.1, unit);
+  const top = ticks.at(-1) ?? 1;
+  const format = (value: number): string => formatShort(value, unit, language);
+  if (bars.length > maxBars) return <Histogram {...props} top={top} />;
+  const maxLetters = Math.max(4, Math.floor(80 / bars.length));
+  // The dot of a slightly higher predicted value sits where the label would.
+  const coversLabel = ({ value, after }: ShareBar): boolean =>
+    value !== null && after !== null && after > value && (after - value) / top < 0.09;
+  const drawBar = ({ x, y, width, height: barHeight, index }: BarShapeProps): ReactElement => {
+    const bar = bars[index];
+    const isUnread = bar?.value == null;
+    return (
+      <g>
+        <rect
+          className={isUnread ? "share unread" : bar.isOutside ? "share outside" : "share"}
+          {...{ x, y, width }}
+          height={Math.max(1, barHeight)}
+          rx={2}
+        />
+        {(isUnread || (bars.length <= 12 && !coversLabel(bar))) && (
+          <text className="share-value" x={x + width / 2} y={isUnread ? y + barHeight / 2 : y - 6} textAnchor="middle">
+            {isUnread ? "?" : format(bar.value)}
+          </text>
+        )}
+      </g>
+    );
+  };
+  return (
+    <>
+      <BarChart
+        responsive
+        width="100%"
+        height={height}
+        data={bars}
+        title={label}
+        margin={{ top: 16, right: marginRight, bottom: 0, left: 0 }}
+      >
+        <CartesianGrid vertical={false} stroke="var(--line)" />
+        <XAxis
+          dataKey="member"
+          tick={axisText}
+          tickLine={false}
+          stroke="var(--line2)"
+          height={22}
+          interval={bars.length <= 16 ? 0 : "preserveStartEnd"}
+          tickFormatter={(name: string) => shorten(name, bars.length <= 16 ? maxLetters : 12)}
+        />
+        <YAxis
+          domain={[0, top]}
+          ticks={ticks}
+          tickFormatter={format}
+          tick={axisText}
+          tickLine={false}
+          axisLine={false}
+          width={axisWidth}
+        />
+        {limits?.high != null && (
+          <ReferenceArea y1={limits.low ?? 0} y2={limits.high} fill="var(--ok)" fillOpacity={0.12} />
+        )}
+        <Bar
+          dataKey={({ value }: ShareBar) => value ?? top}
+          maxBarSize={56}
+          shape={drawBar}
+          isAnimationActive={false}
+        />
+        {limits?.high != null && (
+          <ReferenceLine
+            y={limits.high}
+            stroke="var(--ok-line)"
+            label={{
+              value: word("ui/chart.limit", { limit: format(limits.high) }),
+              position: "right",
+              ...axisText,
+              // A tight limit would cover the label of the mean.
+              dy: (limits.high - limits.mean) / top < 0.06 ? -12 : 0,
+            }}
+          />
+        )}
+        {limits !== null && (
+          <ReferenceLine
+            y={limits.mean}
+            stroke="var(--strong)"
+            strokeDasharray="4 3"
+            label={{
+              value: word("ui/balance.mean", { mean: format(limits.mean) }),
+              position: "right",
+              fill: "var(--strong)",
+              className: "mean-label",
+            }}
+          />
+        )}
+        {bars.map(
+          ({ member, value, after }) =>
+            after !== null &&
+            after !== value && (
+              <ReferenceDot
+                key={member}
+                x={member}
+                y={after}
+                r={4}
+                fill="var(--raised)"
+                stroke="var(--strong)"
+                strokeWidth={1.5}
+              />
+            ),
+        )}
+        <Tooltip
+          isAnimationActive={false}
+          cursor={{ fill: "var(--line)", fillOpacity: 0.4, stroke: "none" }}
+          content={({ label: name }) => <BarTip bar={bars.find(({ member }) => member === name)} unit={unit} />}
+        />
+      </BarChart>
+      <Racks bars={bars} />
+    </>
+  );
+});
+
+/** Hosts and directories often differ only at one end, so both ends are kept. */
+function shorten(name: string, maxLetters: number): string {
+  const half = Math.floor(maxLetters / 2);
+  return name.length <= maxLetters + 1 ? name : `${name.slice(0, half)}…${name.slice(-half)}`;
+}
+
+function BarTip({ bar, unit }: { readonly bar: ShareBar | undefined; readonly unit: Unit }): ReactElement | null {
+  const { word, said, known, language } = useWords();
+  if (bar === undefined) return null;
+  return (
+    <div className="chart-tip">
+      <b>{bar.member}</b> <span className="dim">{bar.group}</span>
+      <div>{bar.amount.state === "known" ? known(bar.amount) : said(bar.amount.reason)}</div>
+      {bar.after !== null && (
+        <div className="dim">{word("ui/balance.after") + word("ui/colon") + formatUnit(bar.after, unit, language)}</div>
+      )}
+    </div>
+  );
+}
+
+function Racks({ bars }: Pick<BalanceChartProps, "bars">): ReactElement | null {
+  const counts = new Map<string | null, number>();
+  for (const { group } of bars) counts.set(group, (counts.get(group) ?? 0) + 1);
+  if (counts.size < 2) return null;
+  return (
+    <div className="racks" style={{ marginLeft: axisWidth, marginRight }}>
+      {[...counts].map(([group, count]) => (
+        <div key={group ?? ""} style={{ flex: count }} title={group ?? ""}>
+          {group !== null && <div className="cut">{group}</div>}
+        </div>
+      ))}
+    </div>
+  );
+}
+
+function Histogram({ label, unit, bars, top }: BalanceChartProps & { readonly top: number }): ReactElement {
+  const { word, language } = useWords();
+  const binCount = 20;
+  const format = (value: number): string => formatShort(value, unit, language);
+  return (
+    <>
+      <p className="dim small">{word("ui/balance.histogram", { count: bars.length })}</p>
+      <BarChart responsive width="100%" height={height} data={countBins(bars, top, binCount)} title={label}>
+        <CartesianGrid vertical={false} stroke="var(--line)" />
+        <XAxis
+          dataKey="from"
+          tickFormatter={format}
+          tick={axisText}
+          tickLine={false}
+          stroke="var(--line2)"
+          height={22}
+        />
+        <YAxis allowDecimals={false} tick={axisText} tickLine={false} axisLine={false} width={40} />
+        <Bar
+          dataKey="inside"
+          name={word("ui/balance.inside")}
+          stackId="all"
+          fill="var(--bar)"
+          isAnimationActive={false}
+        />
+        <Bar
+          dataKey="outside"
+          name={word("ui/balance.outside")}
+          stackId="all"
+          fill="var(--degraded)"
+          isAnimationActive={false}
+        />
+        <Tooltip
+          isAnimationActive={false}
+          cursor={{ fill: "var(--line)", fillOpacity: 0.4, stroke: "none" }}
+          contentStyle={{ background: "var(--raised)", borderColor: "var(--line2)" }}
+          itemStyle={{ color: "var(--text)" }}
+          labelFormatter={(from) =>
+            word("ui/history-range", { low: format(Number(from)), high: format(Number(from) + top / binCount) })
+          }
+        />
+      </BarChart>
+    </>
+  );
+}

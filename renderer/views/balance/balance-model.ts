@@ -1,0 +1,71 @@
+import type { Balance } from "../../../contract/balance";
+import { computeLimits, findOutliers, predictShares, readNumber } from "../../../contract/balance-limits";
+import type { Figure } from "../../../contract/figure";
+import { bySeverity } from "../../../contract/level";
+import { rateBalance } from "../../../contract/verdicts";
+
+export interface ShareBar {
+  readonly member: string;
+  readonly group: string | null;
+  readonly amount: Figure;
+  /** Null if it was not read. */
+  readonly value: number | null;
+  readonly after: number | null;
+  readonly isOutside: boolean;
+}
+
+/** More bars than this are too thin to read, and a histogram takes their place. */
+export const maxBars = 60;
+
+/** One bar per member that has such a share, with the members of a rack side by side. */
+export function listBars(balance: Balance): readonly ShareBar[] {
+  const { above, below } = findOutliers(balance);
+  const outside = new Set([...above, ...below]);
+  const predicted = predictShares(balance);
+  const hasGroups = new Set(balance.shares.flatMap(({ group }) => group ?? [])).size > 1;
+  return balance.shares
+    .filter(({ amount }) => amount.state !== "none")
+    .map(({ member, amount, group }) => ({
+      member,
+      group: hasGroups ? (group ?? null) : null,
+      amount,
+      value: readNumber(amount),
+      after: predicted.get(member) ?? null,
+      isOutside: outside.has(member),
+    }))
+    .sort((one, other) => (one.group ?? "\uffff").localeCompare(other.group ?? "\uffff", "en", { numeric: true }));
+}
+
+/** Unread members first, then the members farthest from the mean. */
+export function rankBars(balance: Balance, bars: readonly ShareBar[]): readonly ShareBar[] {
+  const mean = computeLimits(balance)?.mean ?? 0;
+  const distance = ({ value }: ShareBar): number => (value === null ? Number.MAX_VALUE : Math.abs(value - mean));
+  return bars.toSorted((one, other) => distance(other) - distance(one));
+}
+
+/** The measure to open first: an uneven one, then one with a limit, then one that has values. */
+export function pickMeasure(balances: readonly Balance[]): Balance | undefined {
+  const skewed = balances.filter(({ verdict }) => verdict === "skewed");
+  return (
+    skewed.sort((one, other) => bySeverity(rateBalance(one) ?? "ok", rateBalance(other) ?? "ok"))[0] ??
+    balances.find(({ verdict }) => verdict !== "no-goal") ??
+    balances.find(({ shares }) => shares.some(({ amount }) => amount.state === "known")) ??
+    balances[0]
+  );
+}
+
+export interface Bin {
+  readonly from: number;
+  readonly inside: number;
+  readonly outside: number;
+}
+
+/** How many members fall into each of `count` equal ranges up to `top`. */
+export function countBins(bars: readonly ShareBar[], top: number, count: number): readonly Bin[] {
+  const bins = Array.from({ length: count }, (_, at) => ({ from: (at * top) / count, inside: 0, outside: 0 }));
+  for (const { value, isOutside } of bars) {
+    const bin = value === null ? undefined : bins[Math.min(count - 1, Math.floor((value / top) * count))];
+    if (bin !== undefined) bin[isOutside ? "outside" : "inside"] += 1;
+  }
+  return bins;
+}

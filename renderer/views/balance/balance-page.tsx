@@ -1,0 +1,186 @@
+import { lazy, Suspense, useMemo, useState, type ReactElement } from "react";
+import type { Assessment } from "../../../contract/assessment";
+import type { Balance, BalancePlan } from "../../../contract/balance";
+import { computeLimits, readNumber } from "../../../contract/balance-limits";
+import { seriesId } from "../../../contract/history";
+import { listMetrics } from "../../../contract/metrics";
+import { judgeBalance, rateBalance } from "../../../contract/verdicts";
+import { formatShort } from "../../charts/axis-model";
+import { MetricCard } from "../../charts/metric-card";
+import { useWords } from "../../i18n/words";
+import { FigureText } from "../../parts/figure-text";
+import { LevelSign } from "../../parts/level-sign";
+import { PlanButton } from "../../parts/plan-button";
+import { VerdictBanner } from "../../parts/verdict-banner";
+import { listBars, pickMeasure, rankBars, type ShareBar } from "./balance-model";
+import { DiskMap } from "./disk-map";
+
+const BalanceChart = lazy(() => import("./balance-chart").then((file) => ({ default: file.BalanceChart })));
+const maxListed = 10;
+
+/** How evenly data and work are spread: the verdict, one measure as bars, and what rebalancing would change. */
+export function BalancePage({ assessment }: { readonly assessment: Assessment }): ReactElement {
+  const { balances } = assessment;
+  const [measure, setMeasure] = useState(() => pickMeasure(balances)?.measure);
+  const shown = balances.find((one) => one.measure === measure) ?? pickMeasure(balances);
+  const skewId = seriesId({ kind: "skew", measure: shown?.measure ?? "" });
+  const skew = listMetrics({ ...assessment, members: [], nodes: [] }).find(({ id }) => id === skewId);
+  const byDisk = balances.find(({ disks }) => disks !== undefined);
+  return (
+    <>
+      <VerdictBanner verdict={judgeBalance(assessment)} assessment={assessment} />
+      {shown !== undefined && <Measure balance={shown} assessment={assessment} choose={setMeasure} />}
+      <div className="pair">
+        {byDisk !== undefined && <DiskMap balance={byDisk} assessment={assessment} />}
+        {skew !== undefined && <MetricCard assessment={assessment} metric={skew} span="week" />}
+      </div>
+    </>
+  );
+}
+
+interface MeasureProps {
+  readonly balance: Balance;
+  readonly assessment: Assessment;
+  readonly choose: (measure: string) => void;
+}
+
+function Measure({ balance, assessment, choose }: MeasureProps): ReactElement {
+  const { word } = useWords();
+  const bars = useMemo(() => listBars(balance), [balance]);
+  const limits = useMemo(() => computeLimits(balance), [balance]);
+  const placeholder = (code: string): ReactElement => (
+    <p className="chart-empty" style={{ height: 270 }}>
+      {word(code)}
+    </p>
+  );
+  return (
+    <div className="beside stretches">
+      <section className="card pad chart" aria-label={word("ui/balance")}>
+        <div className="row wraps" style={{ gap: 4 }} role="group" aria-label={word("ui/balance.measure")}>
+          {assessment.balances.map((one) => {
+            const level = rateBalance(one);
+            return (
+              <button
+                key={one.measure}
+                type="button"
+                className="chip"
+                aria-pressed={one === balance}
+                onClick={() => choose(one.measure)}
+              >
+                {word(one.measure)}
+                {level !== null && level !== "ok" && <LevelSign level={level} size={14} />}
+              </button>
+            );
+          })}
+        </div>
+        {bars.length === 0 ? (
+          placeholder("assess/nothing-to-share")
+        ) : (
+          <Suspense fallback={placeholder("ui/loading")}>
+            <BalanceChart label={word(balance.measure)} unit={balance.unit} bars={bars} limits={limits} />
+          </Suspense>
+        )}
+        <Legend bars={bars} hasLimit={limits?.high != null} />
+      </section>
+      <section className="card" aria-label={word(balance.measure)}>
+        {balance.plan === null ? (
+          <div className="card-head">
+            <h2>{word(balance.measure)}</h2>
+          </div>
+        ) : (
+          <Estimate plan={balance.plan} assessment={assessment} />
+        )}
+        <Values balance={balance} bars={bars} />
+      </section>
+    </div>
+  );
+}
+
+function Legend({ bars, hasLimit }: { readonly bars: readonly ShareBar[]; readonly hasLimit: boolean }): ReactElement {
+  const { word } = useWords();
+  const entries = [
+    ["range", hasLimit],
+    ["outside", bars.some(({ isOutside }) => isOutside)],
+    ["after", bars.some(({ after }) => after !== null)],
+    ["unread", bars.some(({ value }) => value === null)],
+  ] as const;
+  return (
+    <div className="legend">
+      {entries.map(
+        ([name, isShown]) =>
+          isShown && (
+            <span key={name}>
+              <i className={`swatch ${name}`} />
+              {word(`ui/balance.${name}`)}
+            </span>
+          ),
+      )}
+    </div>
+  );
+}
+
+function Estimate({ plan, assessment }: { readonly plan: BalancePlan; readonly assessment: Assessment }): ReactElement {
+  const { word, language } = useWords();
+  const sizes = plan.moves.map(({ bytes }) => readNumber(bytes));
+  const count = plan.moves.reduce((sum, move) => sum + move.count, 0);
+  const totalBytes = sizes.includes(null) ? null : sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0);
+  return (
+    <div className="estimate">
+      <h2>{word("ui/balance.estimate")}</h2>
+      <div className="row" style={{ gap: 24, alignItems: "start" }}>
+        <div>
+          <div className="big nowrap">
+            {totalBytes === null ? word("ui/missing") : formatShort(totalBytes, "bytes", language)}
+          </div>
+          <div className="dim small">{word("ui/balance.to-move")}</div>
+        </div>
+        <div>
+          <div className="big">{formatShort(count, "count", language)}</div>
+          <div className="dim small">{plan.moves[0] !== undefined && word(plan.moves[0].what)}</div>
+        </div>
+      </div>
+      <p className="dim small">{word("ui/balance-plan", { before: plan.skewBefore, after: plan.skewAfter })}</p>
+      <PlanButton wanted={plan} assessment={assessment} />
+    </div>
+  );
+}
+
+function Values({ balance, bars }: { readonly balance: Balance; readonly bars: readonly ShareBar[] }): ReactElement {
+  const { word, language } = useWords();
+  const listed = bars.length > maxListed ? rankBars(balance, bars).slice(0, maxListed) : bars;
+  const hasAfter = bars.some(({ after }) => after !== null);
+  return (
+    <>
+      <table className="facts compact">
+        <thead>
+          <tr>
+            <th>{word("ui/name")}</th>
+            <th>{word("ui/now")}</th>
+            {hasAfter && <th>{word("ui/balance.after")}</th>}
+          </tr>
+        </thead>
+        <tbody>
+          {listed.map(({ member, amount, after, isOutside }) => (
+            <tr key={member}>
+              <th scope="row">{member}</th>
+              <td className={isOutside ? "told" : undefined} data-level="degraded">
+                <FigureText figure={amount} />
+              </td>
+              {hasAfter && <td>{after === null ? "–" : formatShort(after, balance.unit, language)}</td>}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <p className="dim small" style={{ padding: "6px 14px 12px" }}>
+        {listed.length < bars.length && `${word("ui/balance.farthest", { count: maxListed, all: bars.length })} `}
+        {word("ui/skew")}
+        {word("ui/colon")}
+        <FigureText figure={balance.skew} />
+        {word("ui/semicolon")}
+        {balance.tolerance === null
+          ? word("ui/balance-no-goal")
+          : word("ui/balance-goal", { tolerance: balance.tolerance, goal: `ui/goal.${balance.goal}` })}
+      </p>
+    </>
+  );
+}

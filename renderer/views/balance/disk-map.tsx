@@ -1,0 +1,55 @@
+import type { ReactElement } from "react";
+import type { Assessment } from "../../../contract/assessment";
+import type { Balance } from "../../../contract/balance";
+import { formatUnit } from "../../../contract/format";
+import { useWords } from "../../i18n/words";
+import { PlanButton } from "../../parts/plan-button";
+
+interface DiskMapProps {
+  readonly balance: Balance;
+  readonly assessment: Assessment;
+}
+
+/** A heat map of disk usage, with the least even server first. */
+export function DiskMap({ balance: { disks: servers = [], plan }, assessment }: DiskMapProps): ReactElement {
+  const { word, language } = useWords();
+  return (
+    <section className="card">
+      <div className="card-head">
+        <h2>
+          {word("ui/balance.by-disk")} <span className="dim count">{word("ui/balance.by-disk.note")}</span>
+        </h2>
+        {plan !== null && <PlanButton wanted={plan} assessment={assessment} />}
+      </div>
+      <div className="disk-map" tabIndex={0} role="group" aria-label={word("ui/balance.by-disk")}>
+        {servers.map(({ member, disks }) => (
+          <div key={member}>
+            <span className="strong cut" title={member}>
+              {member}
+            </span>
+            <span className="row wraps" style={{ gap: 3 }}>
+              {disks.map(({ path, used, isOutside }) => {
+                const share = formatUnit(used, "ratio", language);
+                const text = `${member} ${path}: ${share}${isOutside ? word("ui/comma") + word("ui/balance.outside") : ""}`;
+                return (
+                  <span
+                    key={path}
+                    role="img"
+                    aria-label={text}
+                    title={text}
+                    className={isOutside ? "disk outside" : "disk"}
+                    style={{
+                      background: `color-mix(in srgb, var(--blue) ${Math.round(6 + used * 44)}%, var(--raised))`,
+                    }}
+                  >
+                    {share}
+                  </span>
+                );
+              })}
+            </span>
+          </div>
+        ))}
+      </div>
+    </section>
+  );
+}

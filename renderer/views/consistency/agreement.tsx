@@ -1,0 +1,120 @@
+import { IconCheck } from "@tabler/icons-react";
+import { memo, type ReactElement } from "react";
+import type { WitnessTable } from "../../../contract/consistency";
+import { useWords } from "../../i18n/words";
+import { useEvidence } from "../../parts/evidence-drawer";
+import { FigureText } from "../../parts/figure-text";
+import { byVerdict, saidByMost } from "../cluster/data-model";
+
+/** With more servers, each check gets a count in place of a column per server. */
+const maxColumns = 8;
+const maxExceptions = 12;
+
+/** What each server reports for the same checks. Agreement says nothing about the data, so it has no level of its own here. */
+export const Agreement = memo(function Agreement({
+  tables,
+}: {
+  readonly tables: readonly WitnessTable[];
+}): ReactElement {
+  const { word } = useWords();
+  const all = [...new Set(tables.flatMap(({ witnesses }) => witnesses.map(({ member }) => member)))];
+  const members = all.length <= maxColumns ? all : [];
+  return (
+    <section className="card">
+      <div className="card-head">
+        <h2>
+          {word("ui/agreement")} <span className="dim count">{word("ui/agreement.note")}</span>
+        </h2>
+      </div>
+      <div className="scrolls" tabIndex={0} role="group" aria-label={word("ui/agreement")}>
+        <table className="facts agreement">
+          <thead>
+            <tr>
+              <th>{word("ui/agreement.check")}</th>
+              <th>{word("ui/agreement.value")}</th>
+              {members.map((member) => (
+                <th key={member} className="mark">
+                  {member}
+                </th>
+              ))}
+              <th>{word("ui/agreement.result")}</th>
+            </tr>
+          </thead>
+          <tbody>
+            {byVerdict(tables).map((table) => (
+              <Check key={table.claim} table={table} members={members} />
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
+  );
+});
+
+function Check({
+  table,
+  members,
+}: {
+  readonly table: WitnessTable;
+  readonly members: readonly string[];
+}): ReactElement {
+  const { word } = useWords();
+  const { claim, verdict, witnesses } = table;
+  const common = saidByMost(table);
+  const all = witnesses.length;
+  const exceptions = witnesses
+    .filter(({ agrees }) => agrees === false || (agrees === null && members.length === 0))
+    .toSorted((one, other) => Number(one.agrees === null) - Number(other.agrees === null));
+  const count = (agrees: boolean | null): number => witnesses.filter((one) => one.agrees === agrees).length;
+  return (
+    <tr>
+      <th scope="row">{word(claim)}</th>
+      <td>
+        {common === null ? <span className="dim">{word("ui/missing")}</span> : <FigureText figure={common} />}
+        {exceptions.slice(0, maxExceptions).map(({ member, says, agrees }) => (
+          <div key={member} className="told" data-level={agrees === null ? "unknown" : "degraded"}>
+            <b>{member}</b>
+            {word("ui/colon")}
+            <FigureText figure={says} />
+          </div>
+        ))}
+        {exceptions.length > maxExceptions && word("ui/and-more", { count: exceptions.length - maxExceptions })}
+      </td>
+      {members.map((member) => (
+        <td key={member} className="mark">
+          <Mark witness={witnesses.find((one) => one.member === member)} />
+        </td>
+      ))}
+      <td className="told nowrap" data-level={{ holds: undefined, broken: "degraded", unknown: "unknown" }[verdict]}>
+        {verdict === "unknown"
+          ? word("ui/heard-of", { heard: all - count(null), all })
+          : word("ui/agreement.match", { count: count(true), all })}
+      </td>
+    </tr>
+  );
+}
+
+function Mark({ witness }: { readonly witness: WitnessTable["witnesses"][number] | undefined }): ReactElement | null {
+  const { word, said, known } = useWords();
+  const showEvidence = useEvidence();
+  if (witness === undefined) return null;
+  const { member, says, agrees } = witness;
+  const { evidence } = says;
+  const result =
+    says.state === "known"
+      ? `${word(agrees === true ? "ui/agrees" : "ui/differs")} (${known(says)})`
+      : said(says.reason);
+  const text = member + word("ui/colon") + result;
+  return (
+    <button
+      type="button"
+      className="plain-button told"
+      data-level={agrees === null ? "unknown" : agrees ? "ok" : "degraded"}
+      aria-label={text}
+      title={text}
+      onClick={() => evidence !== null && showEvidence(evidence)}
+    >
+      {agrees === true ? <IconCheck size={15} aria-hidden /> : agrees === false ? "≠" : "?"}
+    </button>
+  );
+}

@@ -1,0 +1,93 @@
+import { memo, useMemo, type ReactElement } from "react";
+import type { Assessment } from "../../../contract/assessment";
+import type { FactTable } from "../../../contract/consistency";
+import { listMetrics } from "../../../contract/metrics";
+import { describesReplicas, judgeConsistency } from "../../../contract/verdicts";
+import { MetricCard } from "../../charts/metric-card";
+import { useWords } from "../../i18n/words";
+import { DataTable, type DataColumn } from "../../parts/data-table";
+import { FigureText } from "../../parts/figure-text";
+import { SlotRing } from "../../parts/slot-ring";
+import { VerdictBanner } from "../../parts/verdict-banner";
+import { useUnchanged } from "../../state/use-unchanged";
+import { filled } from "../cluster/data-model";
+import { pickLagMetric } from "../metrics/key-metrics";
+import { Agreement } from "./agreement";
+import { Partitions } from "./partitions";
+import { StateCounts } from "./state-counts";
+
+/** The state of the data itself, then whether the servers agree, then the engine's lists. */
+export function ConsistencyPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
+  const { word } = useWords();
+  const { witnesses, tables, maps, states = [], partitions } = assessment.consistency;
+  const { full, empty } = filled(tables);
+  // Damaged files come first. The partition map shows what the partition table lists.
+  const ofData = full.filter(({ name }) => /\.(?:lostFiles|replicas|repairs)$/.test(name));
+  const others = full
+    .filter((table) => !ofData.includes(table) && !(partitions !== undefined && table.name.endsWith(".partitions")))
+    .toSorted((one, other) => Number(describesReplicas(other)) - Number(describesReplicas(one)));
+  const lag = pickLagMetric(listMetrics(assessment));
+  const members = useUnchanged(assessment.members.map(({ member, role }) => ({ member, role })));
+  return (
+    <>
+      <VerdictBanner verdict={judgeConsistency(assessment)} assessment={assessment} />
+      {states.map((one) =>
+        one.of === "partitions" && partitions !== undefined ? (
+          <Partitions key={one.of} states={one} map={partitions} />
+        ) : (
+          <section key={one.of} className="card pad stack tight">
+            <h2>{word(`report/data.${one.of}`)}</h2>
+            <StateCounts states={one} />
+          </section>
+        ),
+      )}
+      {maps.map((map) => (
+        <SlotRing key={map.name} map={map} members={members} />
+      ))}
+      {ofData.map((table) => (
+        <Facts key={table.name} table={table} />
+      ))}
+      {lag !== undefined && <MetricCard assessment={assessment} metric={lag} span="hour" />}
+      {witnesses.length > 0 && <Agreement tables={witnesses} />}
+      {others.map((table) => (
+        <Facts key={table.name} table={table} />
+      ))}
+      {empty.length > 0 && (
+        <section className="card pad">
+          <ul className="events named">
+            {empty.map((table) => (
+              <li key={table.name}>
+                <span className="strong">{word(table.name)}</span>
+                <span className="dim">{word(table.complete ? `${table.name}.empty` : "ui/incomplete")}</span>
+              </li>
+            ))}
+          </ul>
+        </section>
+      )}
+    </>
+  );
+}
+
+type FactRow = FactTable["rows"][number];
+
+const Facts = memo(function Facts({ table }: { readonly table: FactTable }): ReactElement {
+  const { word, known } = useWords();
+  const columns = useMemo(
+    (): readonly DataColumn<FactRow>[] => [
+      { label: word("ui/name"), value: ({ subject }) => subject },
+      ...table.columns.map(({ name }, at): DataColumn<FactRow> => ({
+        label: word(name),
+        value: ({ cells: { [at]: figure } }) =>
+          figure?.state !== "known" ? undefined : typeof figure.value === "number" ? figure.value : known(figure),
+        cell: ({ cells: { [at]: figure } }) => figure !== undefined && <FigureText figure={figure} />,
+      })),
+    ],
+    [table.columns, word, known],
+  );
+  const note = !table.complete && (
+    <span className="told small" data-level="degraded">
+      {word("ui/incomplete")}
+    </span>
+  );
+  return <DataTable title={word(table.name)} note={note} columns={columns} rows={table.rows} />;
+});

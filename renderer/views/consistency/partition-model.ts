@@ -1,0 +1,52 @@
+import { partitionStates, type PartitionMap } from "../../../contract/consistency";
+import { matches } from "../fleet/fleet-model";
+
+const inSync = String(partitionStates.indexOf("in-sync"));
+
+/** One line of the map. A topic with many partitions takes several. */
+export interface MapLine {
+  readonly topic: string;
+  readonly firstIndex: number;
+  readonly states: string;
+  readonly inSyncCount: number;
+  readonly partitionCount: number;
+}
+
+/** The topics whose name matches, worst first, cut into lines of `perLine` partitions. */
+export function layOutTopics({ topics }: PartitionMap, text: string, perLine: number): readonly MapLine[] {
+  return topics
+    .filter(({ topic }) => text === "" || matches(text, [topic]))
+    .map((one) => ({ ...one, worst: partitionStates.findIndex((_state, at) => one.states.includes(String(at))) }))
+    .sort(
+      (one, other) =>
+        one.worst - other.worst ||
+        // Kafka's own topics follow the users' topics.
+        Number(one.topic.startsWith("__")) - Number(other.topic.startsWith("__")) ||
+        (one.topic < other.topic ? -1 : 1),
+    )
+    .flatMap(({ topic, states }) => {
+      const inSyncCount = states.split(inSync).length - 1;
+      return Array.from({ length: Math.ceil(states.length / perLine) }, (_, line) => ({
+        topic,
+        firstIndex: line * perLine,
+        states: states.slice(line * perLine, (line + 1) * perLine),
+        inSyncCount,
+        partitionCount: states.length,
+      }));
+    });
+}
+
+export function readState(states: string, index: number): (typeof partitionStates)[number] | undefined {
+  return partitionStates[Number(states[index] ?? NaN)];
+}
+
+/** The first partition in the worst state, which the view selects until the user picks another. */
+export function findWorstPartition(
+  lines: readonly MapLine[],
+): { readonly topic: string; readonly index: number } | null {
+  for (const state of partitionStates.keys()) {
+    const line = lines.find(({ states }) => states.includes(String(state)));
+    if (line !== undefined) return { topic: line.topic, index: line.firstIndex + line.states.indexOf(String(state)) };
+  }
+  return null;
+}

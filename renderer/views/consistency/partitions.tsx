@@ -1,0 +1,194 @@
+import { useElementSize } from "@mantine/hooks";
+import { useVirtualizer } from "@tanstack/react-virtual";
+import { memo, useMemo, useRef, useState, type KeyboardEvent, type ReactElement } from "react";
+import type { DataStates, PartitionMap } from "../../../contract/consistency";
+import { useWords } from "../../i18n/words";
+import { useEvidence } from "../../parts/evidence-drawer";
+import { LevelSign } from "../../parts/level-sign";
+import { SearchField } from "../../parts/search-field";
+import { findWorstPartition, layOutTopics, readState, type MapLine } from "./partition-model";
+import { StateCounts } from "./state-counts";
+
+interface Selected {
+  readonly topic: string;
+  readonly index: number;
+}
+
+const lineHeight = 24;
+const cellWidth = 18;
+/** The columns for the topic's name and its count. */
+const labelsWidth = 236;
+/** Each problem state has a mark as well as a colour. */
+const marks = { offline: "×", "below-min-isr": "!", "under-replicated": "–", "in-sync": "" } as const;
+
+interface PartitionsProps {
+  readonly states: DataStates;
+  readonly map: PartitionMap;
+}
+
+/** Every partition as a cell, by topic with the worst first, and the replicas of the selected one. */
+export const Partitions = memo(function Partitions({ states, map }: PartitionsProps): ReactElement {
+  const { word } = useWords();
+  const [text, setText] = useState("");
+  const [picked, pick] = useState<Selected | null>(null);
+  const { ref, width } = useElementSize();
+  const perLine = Math.max(8, Math.floor((width - labelsWidth) / cellWidth));
+  const lines = useMemo(() => layOutTopics(map, text, perLine), [map, text, perLine]);
+  const selected = picked ?? findWorstPartition(lines);
+  const scroller = useRef<HTMLDivElement>(null);
+  const virtual = useVirtualizer({
+    count: lines.length,
+    getScrollElement: () => scroller.current,
+    estimateSize: () => lineHeight,
+    overscan: 4,
+  });
+
+  function move(event: KeyboardEvent): void {
+    const [down, right] =
+      { ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] }[event.key] ?? [];
+    if (down === undefined || right === undefined || selected === null || event.altKey) return;
+    event.preventDefault();
+    const at = lines.findLastIndex(({ topic, firstIndex }) => topic === selected.topic && firstIndex <= selected.index);
+    const line = lines[at + down];
+    if (line === undefined) return;
+    const column = Math.max(0, Math.min(line.states.length - 1, (selected.index % perLine) + right));
+    pick({ topic: line.topic, index: line.firstIndex + column });
+    virtual.scrollToIndex(at + down);
+  }
+
+  const count = map.topics.reduce((sum, topic) => sum + topic.states.length, 0);
+  return (
+    <div className="beside stretches narrow">
+      <section className="card pad stack tight">
+        <div className="row between" ref={ref}>
+          <h2>
+            {word("report/data.partitions")}{" "}
+            <span className="dim count">{word("ui/partitions.count", { count, topics: map.topics.length })}</span>
+          </h2>
+          <SearchField label={word("ui/partitions.filter")} text={text} setText={setText} />
+        </div>
+        <StateCounts states={states} />
+        <div
+          ref={scroller}
+          className="partition-map"
+          tabIndex={0}
+          role="group"
+          aria-label={word("ui/partitions.map")}
+          onKeyDown={move}
+        >
+          <div style={{ height: virtual.getTotalSize(), position: "relative" }}>
+            {virtual.getVirtualItems().map(({ index, start }) => {
+              const line = lines[index];
+              return (
+                line !== undefined && (
+                  <Line
+                    key={index}
+                    line={line}
+                    top={start}
+                    selectedIndex={selected?.topic === line.topic ? selected.index : null}
+                    pick={pick}
+                  />
+                )
+              );
+            })}
+          </div>
+          {lines.length === 0 && <p className="dim">{word(text === "" ? "ui/partitions.none" : "ui/find.nothing")}</p>}
+        </div>
+      </section>
+      {selected !== null && <Detail selected={selected} map={map} states={states} />}
+    </div>
+  );
+});
+
+const Line = memo(function Line(props: {
+  readonly line: MapLine;
+  readonly top: number;
+  readonly selectedIndex: number | null;
+  readonly pick: (selected: Selected) => void;
+}): ReactElement {
+  const { line, top, selectedIndex, pick } = props;
+  const { word } = useWords();
+  const { topic, firstIndex, states } = line;
+  const isFirst = firstIndex === 0;
+  return (
+    <div className={isFirst ? "partition-line first" : "partition-line"} style={{ top, height: lineHeight }}>
+      <span className="cut" title={topic}>
+        {isFirst && topic}
+      </span>
+      {/* The arrow keys of the map select a partition, and the card beside it describes the selection. */}
+      <span className="cells" aria-hidden>
+        {Array.from(states, (_state, at) => {
+          const state = readState(states, at);
+          const index = firstIndex + at;
+          return (
+            <i
+              key={at}
+              className={index === selectedIndex ? "cell selected" : "cell"}
+              data-state={state}
+              data-mark={state === undefined ? "?" : marks[state]}
+              title={`${topic}-${index}`}
+              onClick={() => pick({ topic, index })}
+            />
+          );
+        })}
+      </span>
+      <span className="dim small right nowrap">
+        {isFirst && word("ui/n-of-m", { count: line.inSyncCount, all: line.partitionCount })}
+      </span>
+    </div>
+  );
+});
+
+function Detail({ selected, map, states }: PartitionsProps & { readonly selected: Selected }): ReactElement {
+  const { word } = useWords();
+  const showEvidence = useEvidence();
+  const { topic, index } = selected;
+  const state = readState(map.topics.find((one) => one.topic === topic)?.states ?? "", index);
+  const level = states.counts.find((one) => one.state === state)?.level ?? "unknown";
+  const detail = map.details.find((one) => one.topic === topic && one.index === index);
+  return (
+    <section className="card pad stack tight" aria-live="polite" aria-label={word("ui/partitions.selected")}>
+      <div className="row between wraps">
+        <h2 style={{ overflowWrap: "anywhere" }}>{`${topic}-${index}`}</h2>
+        <span className="told strong" data-level={level} style={{ color: "var(--level-text)" }}>
+          {state === undefined ? word("ui/missing") : word(`report/state.${state}`)}
+        </span>
+      </div>
+      {detail === undefined ? (
+        <p className="dim">{word("ui/partitions.no-detail")}</p>
+      ) : (
+        <ul className="events named">
+          {detail.replicas.map((broker) => {
+            const isInSync = detail.inSync.includes(broker);
+            const role = broker === detail.leader ? "leader" : isInSync ? "follower" : "out-of-sync";
+            return (
+              <li key={broker}>
+                <span className="row strong">
+                  <LevelSign level={isInSync ? "ok" : "critical"} />
+                  {broker}
+                </span>
+                <span className="right">{word(`ui/partitions.${role}`)}</span>
+              </li>
+            );
+          })}
+          <li>
+            <span className="dim">{word("ui/partitions.in-sync")}</span>
+            <span className="right">
+              {word("ui/n-of-m", { count: detail.inSync.length, all: detail.replicas.length })}
+            </span>
+          </li>
+          <li>
+            <span className="dim">min.insync.replicas</span>
+            <span className="right">{detail.minInSync ?? word("ui/missing")}</span>
+          </li>
+        </ul>
+      )}
+      {detail?.leader != null && detail.inSync.length === 1 && (
+        <p>{word("ui/partitions.last-replica", { member: detail.leader })}</p>
+      )}
+      <button type="button" className="plain-button link small" onClick={() => showEvidence(map.evidence)}>
+        {word("ui/evidence")}
+      </button>
+    </section>
+  );
+}

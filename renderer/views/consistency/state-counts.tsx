@@ -1,0 +1,23 @@
+import type { ReactElement } from "react";
+import { readNumber } from "../../../contract/balance-limits";
+import type { DataStates } from "../../../contract/consistency";
+import { useWords } from "../../i18n/words";
+import { FigureText } from "../../parts/figure-text";
+
+/** How many partitions or blocks are in each state. A problem state is tinted only while its count is above zero. */
+export function StateCounts({ states }: { readonly states: DataStates }): ReactElement {
+  const { word } = useWords();
+  return (
+    <div className="state-counts">
+      {states.counts.map(({ state, level, count }) => (
+        <div key={state} data-level={level !== "ok" && (readNumber(count) ?? 0) > 0 ? level : undefined}>
+          {states.of === "partitions" && <i className="cell" data-state={state} />}
+          <span className={count.state === "known" ? "big" : undefined}>
+            <FigureText figure={count} />
+          </span>
+          <span className="small">{word(`report/state.${state}`)}</span>
+        </div>
+      ))}
+    </div>
+  );
+}

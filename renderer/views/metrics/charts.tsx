@@ -1,0 +1,191 @@
+import { Alert, Button, MultiSelect } from "@mantine/core";
+import { useElementSize } from "@mantine/hooks";
+import { IconDownload, IconZoomReset } from "@tabler/icons-react";
+import { memo, useDeferredValue, useMemo, useState, type ReactElement } from "react";
+import type { History } from "../../../contract/history";
+import { happeningsOf, levelOfHappening } from "../../../contract/story";
+import { request } from "../../api";
+import { findPoints, levelSeries, listCsvRows, maxLines, type ChartSpec } from "../../charts/series-model";
+import { plotMargin, useMetricLabel, useOpenLogs } from "../../charts/shared";
+import { TimeChart, type ChartEvent } from "../../charts/time-chart";
+import { ZoomBar } from "../../charts/zoom-bar";
+import { useHappeningWords } from "../../i18n/happening-words";
+import { useWords } from "../../i18n/words";
+import { LevelStrip } from "../../parts/day-strip";
+import { levelSpans, wholeSpan, type Span } from "../../parts/history-model";
+import { useHistory } from "../../parts/use-history";
+import { usePast } from "../../parts/use-past";
+import { ask, useStore } from "../../state/store";
+import { useUnchanged } from "../../state/use-unchanged";
+
+const hourMs = 3_600_000;
+const spansMs = { hour: hourMs, "six-hours": 6 * hourMs, day: 24 * hourMs, week: 168 * hourMs } as const;
+type SpanName = keyof typeof spansMs;
+const spanNames = Object.keys(spansMs) as readonly SpanName[];
+const maxEvents = 24;
+
+interface ChartsProps {
+  readonly clusterId: string;
+  readonly specs: readonly ChartSpec[];
+  readonly members: readonly string[];
+  /** Null shows all servers, or the highest of many. */
+  readonly servers: readonly string[] | null;
+  readonly setServers: (servers: readonly string[] | null) => void;
+}
+
+/** The charts with their controls. None of its props changes with an ordinary poll. */
+export const Charts = memo(function Charts({ clusterId, specs, ...picker }: ChartsProps): ReactElement {
+  const { word, said } = useWords();
+  const label = useMetricLabel();
+  const [span, setSpan] = useState<SpanName>("hour");
+  const [zoom, setZoom] = useState<Span | null>(null);
+  const [isHovered, setHovered] = useState(false);
+  const series = specs.flatMap(({ lines }) => lines.map((line) => line.series));
+  const history = useHistory(clusterId, [levelSeries, ...series], spansMs[span], {
+    refreshMs: 30_000,
+    isPaused: isHovered || zoom !== null,
+  });
+  const week = useHistory(clusterId, series, 8 * spansMs.day, { refreshMs: hourMs });
+  const whole = useMemo(() => history && wholeSpan(history, levelSeries, spansMs[span]), [history, span]);
+  const window = useDeferredValue(zoom) ?? whole;
+  const events = useEvents(clusterId, spansMs[span]);
+  const openLogs = useOpenLogs(clusterId);
+  const [first] = specs;
+  const isReady = history !== null && whole !== null && window !== null && first !== undefined;
+
+  async function exportCsv(): Promise<void> {
+    if (!isReady) return;
+    const saved = await ask(request("metrics:export", { rows: listCsvRows(specs, history, window, label) }));
+    if (saved !== null) useStore.setState({ written: saved.path });
+  }
+
+  return (
+    <section className="card pad charts" aria-label={word("ui/history")}>
+      <div className="row between wraps">
+        <ServerPicker {...picker} />
+        <div className="row">
+          <div className="row" style={{ gap: 4 }} role="group" aria-label={word("ui/history-span")}>
+            {spanNames.map((name) => (
+              <button
+                key={name}
+                type="button"
+                className="chip"
+                aria-pressed={span === name}
+                onClick={() => {
+                  setSpan(name);
+                  setZoom(null);
+                }}
+              >
+                {word(`ui/history-span.${name}`)}
+              </button>
+            ))}
+          </div>
+          {zoom !== null && (
+            <Button
+              variant="default"
+              size="compact-sm"
+              leftSection={<IconZoomReset size={14} aria-hidden />}
+              onClick={() => setZoom(null)}
+            >
+              {word("ui/chart.reset-zoom")}
+            </Button>
+          )}
+          <Button
+            variant="default"
+            size="compact-sm"
+            disabled={!isReady}
+            leftSection={<IconDownload size={14} aria-hidden />}
+            onClick={() => void exportCsv()}
+          >
+            {word("ui/chart.csv")}
+          </Button>
+        </div>
+      </div>
+      {history?.problem != null && <Alert color="orange">{said(history.problem)}</Alert>}
+      {!isReady ? (
+        <p className="chart-empty grow">{word(first === undefined ? "ui/metrics.choose" : "ui/loading")}</p>
+      ) : (
+        <div className="charts" onPointerEnter={() => setHovered(true)} onPointerLeave={() => setHovered(false)}>
+          <HealthStrip history={history} window={window} />
+          {specs.map((spec) => (
+            <TimeChart
+              key={spec.id}
+              syncId="metrics"
+              height={[440, 210, 140, 104][specs.length - 1] ?? 104}
+              {...{ spec, history, week, window, events, openLogs }}
+            />
+          ))}
+          <ZoomBar spec={first} {...{ history, whole, zoom, setZoom }} />
+          <p className="dim small">{word("ui/chart.key")}</p>
+        </div>
+      )}
+    </section>
+  );
+});
+
+function useEvents(clusterId: string, spanMs: number): readonly ChartEvent[] {
+  const past = usePast(clusterId, spanMs);
+  const runs = useStore((state) => state.runs);
+  const describe = useHappeningWords();
+  const own = Object.values(runs).filter((run) => run.clusterId === clusterId);
+  return useUnchanged(
+    (past === null ? [] : happeningsOf(past, own))
+      .map((one) => ({ atMs: one.fromMs, level: levelOfHappening(one), text: describe(one) }))
+      .slice(-maxEvents),
+  );
+}
+
+function HealthStrip({ history, window }: { readonly history: History; readonly window: Span }): ReactElement {
+  const { word } = useWords();
+  const { ref, width } = useElementSize();
+  const spans = levelSpans(findPoints(history, levelSeries), history.stepMs, history.gapMs).filter(
+    ({ fromMs, untilMs }) => untilMs > window.fromMs && fromMs < window.untilMs,
+  );
+  return (
+    <div className="row" style={{ gap: 0, paddingRight: plotMargin.right }}>
+      <span className="dim small" style={{ width: plotMargin.left }}>
+        {word("ui/health")}
+      </span>
+      <div ref={ref} className="grow" style={{ overflow: "hidden" }}>
+        {width > 0 && <LevelStrip whole={window} spans={spans} width={width} height={8} />}
+      </div>
+    </div>
+  );
+}
+
+function ServerPicker({ members, servers, setServers }: Omit<ChartsProps, "clusterId" | "specs">): ReactElement {
+  const { word } = useWords();
+  if (members.length > maxLines)
+    return (
+      <MultiSelect
+        size="xs"
+        miw={260}
+        maw={400}
+        searchable
+        limit={50}
+        maxValues={maxLines}
+        aria-label={word("ui/servers")}
+        placeholder={servers === null ? word("ui/metrics.servers-pick") : ""}
+        data={[...members]}
+        value={[...(servers ?? [])]}
+        onChange={(next) => setServers(next.length === 0 ? null : next)}
+      />
+    );
+  const shown = servers ?? members;
+  return (
+    <div className="row wraps" style={{ gap: 4 }} role="group" aria-label={word("ui/servers")}>
+      {members.map((member, at) => (
+        <button
+          key={member}
+          type="button"
+          className="chip"
+          aria-pressed={shown.includes(member)}
+          onClick={() => setServers(members.filter((one) => (one === member) !== shown.includes(one)))}
+        >
+          <i className="dot" style={{ background: `var(--${shown.includes(member) ? `series-${at}` : "line2"})` }} />
+          {member}
+        </button>
+      ))}
+    </div>
+  );
+}

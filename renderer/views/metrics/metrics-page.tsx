@@ -1,0 +1,101 @@
+import { useState, type ReactElement } from "react";
+import type { Assessment } from "../../../contract/assessment";
+import { listMetrics, type Metric } from "../../../contract/metrics";
+import { formatShort } from "../../charts/axis-model";
+import { useMetricLabel } from "../../charts/shared";
+import { useChartSpecs } from "../../charts/use-chart-specs";
+import { useWords } from "../../i18n/words";
+import { Then } from "../../parts/clock";
+import { SearchField } from "../../parts/search-field";
+import { useUnchanged } from "../../state/use-unchanged";
+import { matches } from "../fleet/fleet-model";
+import { Charts } from "./charts";
+import { pickKeyMetrics, summarizeMetric } from "./key-metrics";
+
+/** More charts than this take longer to draw than a poll interval allows. */
+const maxCharts = 4;
+const groups = ["cluster", "servers", "hosts", "balance"] as const;
+
+interface MetricsPageProps {
+  readonly assessment: Assessment;
+  /** The metric that a link asked for. */
+  readonly metric: string | null;
+}
+
+/** Any stored metric over time, on one time axis. The choice of metrics is remembered per engine. */
+export function MetricsPage({ assessment, metric }: MetricsPageProps): ReactElement {
+  const metrics = listMetrics(assessment);
+  const storageKey = `metrics ${assessment.engine}`;
+  const [ids, setIds] = useState(() => {
+    const saved = localStorage.getItem(storageKey)?.split("\n") ?? [];
+    const available = saved.filter((id) => metrics.some((one) => one.id === id));
+    const keyIds = pickKeyMetrics(assessment.engine, metrics)
+      .filter(({ lines }) => lines.some(({ figure }) => figure.state !== "none"))
+      .map(({ id }) => id);
+    const usual = available.length > 0 ? available : keyIds.slice(0, 3);
+    return [...new Set([...(metric === null ? [] : [metric]), ...usual])].slice(0, maxCharts);
+  });
+  const chosen = ids.flatMap((id) => metrics.find((one) => one.id === id) ?? []);
+  const toggle = (id: string): void => {
+    const shown = chosen.map((one) => one.id);
+    const next = shown.includes(id) ? shown.filter((one) => one !== id) : [...shown, id].slice(-maxCharts);
+    localStorage.setItem(storageKey, next.join("\n"));
+    setIds(next);
+  };
+  const [servers, setServers] = useState<readonly string[] | null>(null);
+  const specs = useChartSpecs(assessment, chosen, servers);
+  const members = useUnchanged(assessment.members.map(({ member }) => member));
+  return (
+    <div className="metrics-page">
+      <MetricList metrics={metrics} ids={ids} toggle={toggle} />
+      {/* The time axis ends now, whatever moment the other tabs show. */}
+      <Then.Provider value={null}>
+        <Charts clusterId={assessment.clusterId} {...{ specs, members, servers, setServers }} />
+      </Then.Provider>
+    </div>
+  );
+}
+
+function MetricList(props: {
+  readonly metrics: readonly Metric[];
+  readonly ids: readonly string[];
+  readonly toggle: (id: string) => void;
+}): ReactElement {
+  const { metrics, ids, toggle } = props;
+  const { word, language } = useWords();
+  const label = useMetricLabel();
+  const [text, setText] = useState("");
+  const found = metrics.filter((metric) => matches(text, [label(metric)]));
+  return (
+    <section className="card metric-list" aria-label={word("ui/page-of.metrics")}>
+      <SearchField label={word("ui/metrics.find")} text={text} setText={setText} />
+      <div className="metric-groups">
+        {groups.map((group) => {
+          const own = found.filter((metric) => metric.group === group);
+          return (
+            own.length > 0 && (
+              <div key={group} role="group" aria-label={word(`ui/metrics.${group}`)}>
+                <div className="side-head">{word(`ui/metrics.${group}`)}</div>
+                {own.map((metric) => {
+                  const { value } = summarizeMetric(metric);
+                  const name = group === "balance" ? word(metric.labels[0] ?? "") : label(metric);
+                  return (
+                    <label key={metric.id} title={label(metric)}>
+                      <input type="checkbox" checked={ids.includes(metric.id)} onChange={() => toggle(metric.id)} />
+                      <span className="grow">{name}</span>
+                      <span className="dim small nowrap number">
+                        {value === null ? "–" : formatShort(value, metric.unit, language)}
+                      </span>
+                    </label>
+                  );
+                })}
+              </div>
+            )
+          );
+        })}
+        {found.length === 0 && <p className="dim">{word("ui/find.nothing")}</p>}
+      </div>
+      <p className="dim small">{word("ui/metrics.help", { count: maxCharts })}</p>
+    </section>
+  );
+}
