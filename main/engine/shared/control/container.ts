@@ -90,6 +90,7 @@ export function toolCommand(
       : ["--volumes-from", name];
   const network = networkMode === "" || networkMode === "default" ? [] : ["--network", networkMode];
   const [program, ...words] = argv;
-  const options = ["--rm", "-i", "-u", user, ...network, ...volumes, "--entrypoint", program];
+  // No tool creates device nodes, and a runtime that is itself confined cannot grant that capability.
+  const options = ["--rm", "-i", "--cap-drop", "MKNOD", "-u", user, ...network, ...volumes, "--entrypoint", program];
   return runtimeCommand(container, "run", ...options, image, ...words);
 }
