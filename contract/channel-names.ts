@@ -44,6 +44,7 @@ export const requestNames = [
   "secrets:forget",
   "question:list",
   "question:answer",
+  "preflight:run",
   "recovery:plan",
   "recovery:plan-rest",
   "recovery:plan-undo",

@@ -30,6 +30,7 @@ import { logCursorSchema, logsSchema } from "./logs";
 import { hostPlanSchema, maintenanceSchema } from "./maintenance";
 import { pastRequestSchema, pastSchema } from "./past";
 import { preferencesSchema } from "./preferences";
+import { preflightSchema } from "./preflight";
 import { planAnswerSchema, runRecordSchema } from "./recovery";
 import { reportFormatSchema } from "./report";
 import { keptSecretsSchema, secretNameSchema } from "./secrets";
@@ -224,6 +225,8 @@ export const requests = {
   "question:list": request(nothing, z.array(questionSchema)),
   "question:answer": request(z.object({ questionId: z.string().max(64), answer: answerSchema }).strict(), nothing),
 
+  /** Plans every recovery, also for simulated outages, and runs none. */
+  "preflight:run": request(clusterId, preflightSchema),
   "recovery:plan": request(
     z
       .object({

@@ -10,6 +10,7 @@ import type { Place } from "./state/place";
 import { acknowledgeDamage, useStore } from "./state/store";
 import { cssVariables, theme } from "./style/theme";
 import { FleetView } from "./views/fleet/fleet-view";
+import { AddedClusterNotices } from "./views/found-clusters-preflight";
 
 // What the first page does not need is loaded when it is opened.
 const ClusterView = lazy(() => import("./views/cluster-view").then((file) => ({ default: file.ClusterView })));
@@ -100,6 +101,7 @@ function Notices(): ReactElement {
         </Alert>
       )}
       <UpcomingActs />
+      <AddedClusterNotices />
       {damage.map(({ damageId, sentence, isNewer }) => (
         <Alert key={damageId} color="red" title={word(isNewer ? "store/newer.title" : "ui/damage")}>
           <Text size="sm">{said(sentence)}</Text>

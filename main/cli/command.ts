@@ -13,6 +13,7 @@ import { certificates, settings, type ClusterCommand } from "./cluster-commands"
 import { commands } from "./commands";
 import { ask, clusterNamed, notUnderstood, Stop, type CommandParts, type Context } from "./context";
 import { discoverAgain } from "./discover-command";
+import { doctor } from "./doctor-command";
 import { add, importHosts, logins } from "./host-commands";
 import { check, list, mayStop, report } from "./look-commands";
 import { answerQuestion } from "./questions";
@@ -130,6 +131,8 @@ export async function runCommand(argv: readonly string[], given: CommandParts): 
         return await correct(context, command, parsed.positionals.slice(1), parsed.values);
       case "login":
         return await logins(context, subject, host ?? null, parsed.values);
+      case "doctor":
+        return await doctor(context, subject);
       case "check":
         return await check(context, subject);
       case "watch":

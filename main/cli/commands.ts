@@ -1,6 +1,6 @@
 /** Everything the command line can do; the app's own program tells by them that it is not to open a window. */
 export const commands: readonly string[] = [
-  ...["add", "discover", "login", "check", "may-stop", "maintenance", "report", "list", "import"],
+  ...["add", "discover", "doctor", "login", "check", "may-stop", "maintenance", "report", "list", "import"],
   ...["settings", "automatic", "certificates", "rename", "remove", "watch", "verify-audit", "help"],
 ];
 

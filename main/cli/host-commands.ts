@@ -12,6 +12,7 @@ import { visible } from "../../contract/visible";
 import { ask, clusterNamed, notUnderstood, Stop, type Context } from "./context";
 import { differenceLines } from "./difference-lines";
 import { parseHostFor, printHostsTried, printProblems } from "./discover-command";
+import { printPreflightSummary } from "./doctor-command";
 
 /** As they are typed. */
 const transports: Readonly<Record<string, Transport>> = { auto: "auto", builtin: "built-in", system: "system" };
@@ -51,10 +52,11 @@ export async function add(
   }
   for (const [index, cluster] of found.clusters.entries()) {
     const kept = name === undefined ? cluster.suggestedName : index === 0 ? name : `${name}-${index + 1}`;
-    await ask(context, "discovery:keep", { name: kept, cluster });
+    const { clusterId } = await ask(context, "discovery:keep", { name: kept, cluster });
     parts.out(
       tell(sentence("cli/added", { name: kept, members: cluster.members.map(({ member }) => member).join(", ") })),
     );
+    await printPreflightSummary(context, clusterId);
   }
   if (found.problems.length === 0) return 0;
   parts.out(tell(sentence("cli/added-in-part", { count: found.problems.length })));

@@ -24,6 +24,7 @@ import { withMute } from "./mutes";
 import { createMaintenanceDesk } from "./maintenance";
 import { changeLogins, keptLogins, loginChanges } from "./logins";
 import { findCluster, knownHosts } from "./find-cluster";
+import { runPreflight } from "./preflight";
 import { createRediscoveryHandlers } from "./rediscover";
 import { followFleet } from "./fleet";
 import type { HandlerParts } from "./handler-parts";
@@ -256,6 +257,10 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
       parts.questions.answer(questionId, answer)
         ? Promise.resolve()
         : Promise.reject(new RequestError("not-found", sentence("request/question-gone"))),
+    "preflight:run": ({ clusterId }) => {
+      followHosts();
+      return runPreflight(parts, clusterOf(clusterId));
+    },
     "recovery:plan": ({ clusterId, action, target, command }) => {
       followHosts();
       return parts.runner.plan(clusterOf(clusterId), action, target, command?.trim());

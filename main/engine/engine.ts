@@ -22,6 +22,7 @@ import type {
 } from "../probe/probe";
 import type { Command, NodeAccess } from "../ssh/access";
 import { commandSettings, type Container, type ServiceControl } from "./shared/service-control";
+import type { PreflightSupport } from "./shared/preflight";
 import { createVersionRule, gateByVersion, type VersionSupport } from "./shared/versions";
 
 export { applyOperatorCommands } from "./shared/service-control";
@@ -82,6 +83,7 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   /** Null where the engine keeps none that is worth reading. */
   readonly logs: EngineLogs<F> | null;
   readonly recoveries: readonly RecoveryAction<S>[];
+  readonly preflight?: PreflightSupport<S>;
   /** Pure. Holds a claim of its recoveries against a snapshot; made by `checkBy`. */
   judge(snapshot: S, claim: Condition): Sentence | null;
 }

@@ -23,6 +23,8 @@ export interface RunnerParts extends PlanningParts, RunBookParts, DoubtParts, Si
 export interface Runner {
   /** `command`: a person's own, run on each host while its server is stopped. */
   plan(cluster: Cluster, action: string, target: string, command?: string): Promise<PlanAnswer>;
+  /** Plans from a given snapshot of the cluster's engine, for the preflight check. The plan is not saved, so it cannot be approved. */
+  rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanAnswer>;
   /** A plan for the members that a run left without their turn. */
   planRest(runId: string): Promise<PlanAnswer>;
   /** A plan that takes back what a run left. */
@@ -99,6 +101,20 @@ export function createRunner(parts: RunnerParts): Runner {
     ]);
     // Whoever is at work now is why the cluster looks as it does.
     return rival === null ? answer : { state: "refused", objections: [rival] };
+  }
+
+  async function rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanAnswer> {
+    const observer = { observe: () => Promise.resolve({ snapshot: snapshot as never, takenAt: parts.clock.nowMs() }) };
+    const drafted = await draftPlan(
+      { ...parts, observer },
+      cluster,
+      { action, target, command: "", leftOut: [] },
+      [],
+      [],
+    );
+    return "objections" in drafted
+      ? { state: "refused", objections: [...drafted.objections] }
+      : { state: "planned", plan: drafted.draft.plan };
   }
 
   async function approve(
@@ -238,6 +254,7 @@ export function createRunner(parts: RunnerParts): Runner {
 
   return {
     plan: (cluster, action, target, command = "") => plan(cluster, { action, target, command, leftOut: [] }),
+    rehearse,
     planRest: async (runId) => {
       const run = runNamed(runId);
       const rest = restOf(run, rawRunsOf(run.clusterId));

@@ -4,6 +4,7 @@ import type { DiscoveredCluster } from "../../contract/inventory";
 import { request } from "../api";
 import { useWords } from "../i18n/words";
 import { ask } from "../state/store";
+import { startPreflightNotice } from "./found-clusters-preflight";
 
 interface FoundProps {
   readonly clusters: readonly DiscoveredCluster[];
@@ -22,7 +23,9 @@ export function FoundClusters({ clusters, close }: FoundProps): ReactElement {
 
   async function keep(wanted: readonly Named[]): Promise<void> {
     for (const one of wanted) {
-      if ((await ask(request("discovery:keep", one))) === null) return;
+      const added = await ask(request("discovery:keep", one));
+      if (added === null) return;
+      startPreflightNotice(added.clusterId);
       setLeft((now) => now.filter(({ cluster }) => cluster !== one.cluster));
     }
     close();

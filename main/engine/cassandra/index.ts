@@ -51,5 +51,6 @@ export const cassandra = defineEngine({
     decommissionNode,
     cleanUp,
   ],
+  preflight: { routine: ["cassandra/restart-node", "cassandra/rolling-restart"] },
   judge: checkBy(cassandraJudges),
 });

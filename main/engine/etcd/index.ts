@@ -48,5 +48,6 @@ export const etcd = defineEngine({
     replaceMember,
     promoteLearner,
   ],
+  preflight: { routine: ["etcd/move-leader", "etcd/restart-member", "etcd/rolling-restart"] },
   judge: checkBy(etcdJudges),
 });

@@ -70,5 +70,9 @@ export const hdfs = defineEngine({
     stopDiskBalancer,
     checkFiles,
   ].map(ticketsFirst),
+  preflight: {
+    routine: ["hdfs/restart-daemon", "hdfs/failover", "hdfs/rolling-restart"],
+    roleObjections: ["hdfs/is-active", "hdfs/controls-active"],
+  },
   judge: checkBy(hdfsJudges),
 });

@@ -58,6 +58,7 @@ export const kafka = defineEngine({
     relieveBroker,
     removeThrottle,
   ].map(notWithZooKeeper),
+  preflight: { routine: ["kafka/restart-server", "kafka/rolling-restart"] },
   judge: checkBy(kafkaJudges),
 });
 

@@ -11,6 +11,7 @@ import { withSharedMessages } from "../shared/messages";
 import { postgresqlServerMessages } from "../shared/postgresql-server/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { patroniPreflight } from "./preflight";
 import { patroniProbes } from "./probes";
 import { failover } from "./recovery/failover";
 import { fenceOldLeader } from "./recovery/fence";
@@ -58,6 +59,7 @@ export const patroni = defineEngine(
       fenceOldLeader,
       endSecondPrimary,
     ],
+    preflight: patroniPreflight,
     judge: checkBy(patroniJudges),
   }),
 );

@@ -11,6 +11,7 @@ import { withSharedMessages } from "../shared/messages";
 import { postgresqlServerMessages } from "../shared/postgresql-server/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { postgresqlPreflight } from "./preflight";
 import { postgresqlProbes } from "./probes";
 import { dropSlot } from "./recovery/drop-slot";
 import { failover, failoverOnAttestation } from "./recovery/failover";
@@ -63,6 +64,7 @@ export const postgresql = defineEngine(
       commitPrepared,
       rollBackPrepared,
     ].map(notUnderPatroni),
+    preflight: postgresqlPreflight,
     judge: checkBy(postgresqlJudges),
   }),
 );

@@ -39,6 +39,10 @@ export const redisCluster = defineEngine({
   tolerance: redisClusterTolerance,
   ifGone: redisClusterIfGone,
   logs: redisClusterLogs,
+  preflight: {
+    routine: ["redis-cluster/failover", "redis-cluster/restart-node", "redis-cluster/rolling-restart"],
+    roleObjections: ["redis-cluster/fail-over-first"],
+  },
   judge: checkBy(redisClusterJudges),
   recoveries: [
     failover,

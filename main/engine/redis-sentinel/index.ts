@@ -39,6 +39,10 @@ export const redisSentinel = defineEngine(
     tolerance: redisSentinelTolerance,
     ifGone: redisSentinelIfGone,
     logs: redisSentinelLogs,
+    preflight: {
+      routine: ["redis-sentinel/failover", "redis-sentinel/restart-member", "redis-sentinel/rolling-restart"],
+      roleObjections: ["redis-sentinel/fail-over-first"],
+    },
     judge: checkBy(redisSentinelJudges),
     recoveries: [failover, failoverAfterLoss, forgetGhosts, repointReplica, startMember, restartMember, rollingRestart],
   }),

@@ -48,5 +48,9 @@ export const yarn = defineEngine({
   recoveries: [restartDaemon, failover, rollingRestart, emptyNodeManager, returnNodeManager, refreshNodes].map(
     ticketsFirst,
   ),
+  preflight: {
+    routine: ["yarn/restart-daemon", "yarn/failover", "yarn/rolling-restart"],
+    roleObjections: ["yarn/is-active"],
+  },
   judge: checkBy(yarnJudges),
 });

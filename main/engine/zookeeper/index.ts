@@ -37,5 +37,14 @@ export const zookeeper = defineEngine({
   ifGone: zookeeperIfGone,
   logs: zookeeperLogs,
   recoveries: [restartServer, moveLeadership, rollingRestart, resyncServer],
+  preflight: {
+    routine: [
+      "zookeeper/restart-server",
+      "zookeeper/move-leadership",
+      "zookeeper/rolling-restart",
+      "zookeeper/resync-server",
+    ],
+    roleObjections: ["zookeeper/is-the-leader"],
+  },
   judge: checkBy(zookeeperJudges),
 });

@@ -13,6 +13,7 @@ import { useNow } from "../../parts/clock";
 import { At } from "../../parts/time";
 import type { Wanted } from "../../state/place";
 import { ask, stay, useStore } from "../../state/store";
+import { PreflightCard } from "../preflight";
 import { ByItselfCard } from "./by-itself-card";
 import { Offers } from "./offers";
 import { PlanView } from "./plan-view";
@@ -82,6 +83,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
           draw={(chosen) => void draw(request("recovery:plan", { clusterId, ...chosen }))}
         />
       )}
+      <PreflightCard clusterId={clusterId} />
       <ByItselfCard assessment={assessment} />
       <Practise key={clusterId} nodes={assessment.nodes} recoveries={assessment.recoveries} />
       <section className="card">

@@ -1,0 +1,45 @@
+import { countByStatus, groupBlockers, listWorkingTargets, type PreflightRecovery } from "../../contract/preflight";
+import { sentence } from "../../contract/sentence";
+import { ask, clusterNamed, notUnderstood, type Context } from "./context";
+
+/** `evenkeel doctor CLUSTER`. Exits with 0 if nothing is missing, 1 if something is, and 3 if nothing could be checked. */
+export async function doctor(context: Context, name: string | undefined): Promise<number> {
+  const { parts, tell } = context;
+  if (name === undefined) return notUnderstood(parts, tell);
+  const preflight = await ask(context, "preflight:run", { clusterId: await clusterNamed(context, name) });
+  const counts = countByStatus(preflight);
+  const code = counts.blocked + preflight.problems.length > 0 ? 1 : counts.wouldWork === 0 ? 3 : 0;
+  const status = { 0: "OK", 1: "WARNING", 3: "UNKNOWN" }[code];
+  parts.out(
+    `EVENKEEL ${status} - ${tell(sentence("discover/preflight.summary", { name: preflight.name, ...counts }))}`,
+  );
+  for (const problem of preflight.problems) parts.out(tell(problem));
+  for (const line of preflight.recoveries.flatMap((recovery) => formatRecovery(context, recovery))) parts.out(line);
+  return code;
+}
+
+/** For `add`. Writes to standard error only and never fails the command, because scripts rely on its output and exit code. */
+export async function printPreflightSummary(context: Context, clusterId: string): Promise<void> {
+  const { core, parts, tell } = context;
+  const reply = await core.handle("preflight:run", { clusterId });
+  if (!reply.ok) return parts.err(tell(reply.sentence));
+  const { name, recoveries, problems } = reply.value;
+  parts.err(tell(sentence("discover/preflight.summary", { name, ...countByStatus(reply.value) })));
+  const blocked = recoveries.filter(({ status }) => status === "blocked" || status === "partly");
+  for (const line of [...problems.map(tell), ...blocked.flatMap((one) => formatRecovery(context, one))])
+    parts.err(line);
+}
+
+function formatRecovery({ tell }: Context, recovery: PreflightRecovery): readonly string[] {
+  const { action, status, checks, reasons } = recovery;
+  const working = listWorkingTargets(recovery);
+  const scenarios = new Set(checks.flatMap(({ scenario }) => (scenario === null ? [] : [tell(scenario)])));
+  const details = [
+    ...(working.length > 0 ? [tell(sentence("discover/preflight.planned-for", { targets: working.join(", ") }))] : []),
+    ...scenarios,
+    ...groupBlockers(recovery).map(({ blocker, targets }) => `[${targets.join(", ")}] ${tell(blocker)}`),
+    ...reasons.map(tell),
+  ];
+  const title = `${tell(sentence(`discover/preflight.${status}`))}\t${action}`;
+  return [title, ...details.flatMap((text) => text.split("\n")).map((line) => `  ${line}`)];
+}

@@ -1,0 +1,49 @@
+import { sentence } from "../../../contract/sentence";
+import { alterReading, type PreflightSupport } from "../shared/preflight";
+import type { ClusterView, MemberStatus } from "./answers";
+import { soleLeader, streams, walPosition, type PatroniMember, type PatroniSnapshot } from "./snapshot";
+
+export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
+  routine: [
+    "patroni/switchover",
+    "patroni/reinitialize",
+    "patroni/restart-server",
+    "patroni/restart-patroni",
+    "patroni/rolling-restart",
+    "patroni/rolling-restart-patroni",
+  ],
+  roleObjections: ["patroni/is-the-leader"],
+  outages: (simulator) => {
+    const { now } = simulator;
+    const leader = soleLeader(now);
+    if (leader === null) return [];
+    const killed = simulator.kill([leader.member]);
+    const endBytes = Math.max(
+      ...now.members.map(({ status }) => (status.kind === "value" && walPosition(status.value)) || 0),
+    );
+    // The leader key has expired, and the replicas that were streaming have all of the leader's WAL.
+    const dropLeader = (view: ClusterView): ClusterView => ({
+      ...view,
+      members: view.members.filter(({ name }) => name !== leader.name),
+    });
+    const members = killed.members.map((member): PatroniMember => {
+      if (member.member === leader.member)
+        return { ...member, takesWrites: leader.postmaster.kind === "value" ? false : null, listed: null };
+      const unlock = (status: MemberStatus): MemberStatus => ({
+        ...status,
+        isUnlocked: true,
+        ...(streams(now, member) && { receivedBytes: endBytes }),
+      });
+      const { standing } = member;
+      return {
+        ...member,
+        standing: "status" in standing ? { ...standing, status: unlock(standing.status) } : standing,
+        status: alterReading(member.status, unlock),
+        cluster: alterReading(member.cluster, dropLeader),
+      };
+    });
+    const snapshot = { ...killed, members, view: killed.view && dropLeader(killed.view) };
+    const scenario = sentence("discover/scenario.leader-down", { member: leader.member });
+    return [{ scenario, snapshot, recoveries: [{ action: "patroni/failover" }] }];
+  },
+};
