@@ -63,6 +63,10 @@ export const requestNames = [
   "automatic:upcoming",
   "automatic:allow",
   "automatic:stop",
+  "alerts:list",
+  "alerts:save",
+  "alerts:remove",
+  "alerts:test",
   "report:export",
   "diagnostics:save",
 ] as const;
@@ -82,6 +86,7 @@ export const eventNames = [
   "damage:changed",
   "core:state",
   "alarm:raised",
+  "alerts:changed",
   "attention:changed",
   "cluster:wanted",
   "menu:chosen",

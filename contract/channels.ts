@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { EventName, RequestName } from "./channel-names";
+import { channelSchema, channelStatusSchema } from "./alerts";
 import { assessmentSchema, clusterSummarySchema } from "./assessment";
 import { automaticKindSchema, automaticModeSchema, automaticSchema, upcomingSchema } from "./automatic";
 import { serviceCertificateSchema, servicePlaceSchema } from "./certificates";
@@ -49,6 +50,7 @@ const maintenanceWish = z
   .strict();
 const clusterId = z.object({ clusterId: z.string().max(64) }).strict();
 const runId = z.object({ runId: z.string().max(64) }).strict();
+const channelName = z.object({ name: z.string().max(255) }).strict();
 const nothing = z.void();
 
 function request<T extends z.ZodType, G extends z.ZodType>(
@@ -67,6 +69,15 @@ export const requests = {
   "catalogue:read": request(z.object({ language: languageSchema }).strict(), catalogueSchema),
   "preferences:read": request(nothing, preferencesSchema),
   "preferences:write": request(preferencesSchema.strict(), preferencesSchema),
+
+  "alerts:list": request(nothing, z.array(channelStatusSchema)),
+  /** Refused if a channel has this name already, unless `replace` is set. */
+  "alerts:save": request(
+    z.object({ channel: channelSchema.strict(), replace: z.boolean() }).strict(),
+    z.array(channelStatusSchema),
+  ),
+  "alerts:remove": request(channelName, z.array(channelStatusSchema)),
+  "alerts:test": request(channelName, z.object({ problem: sentenceSchema.nullable() })),
 
   "damage:read": request(nothing, z.array(damageSchema)),
   "damage:acknowledge": request(z.object({ damageId: z.string().max(300) }).strict(), z.array(damageSchema)),
@@ -326,6 +337,8 @@ export const events = {
   /** Every row, when clusters came, went or were changed by a person. */
   "fleet:changed": z.array(clusterSummarySchema),
   /** The row of one cluster that was read; who shows more of it asks for that. */
+  /** A channel started or stopped failing, or gave alerts up. */
+  "alerts:changed": channelStatusSchema,
   "cluster:changed": clusterSummarySchema,
   "run:changed": runRecordSchema,
   /** What is about to start by itself on this cluster; null: nothing any more. */

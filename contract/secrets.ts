@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { secretFieldSchema } from "./alerts";
 import { sentenceSchema } from "./sentence";
 
 /** What a kept secret opens. It is named by the same words in which it is asked for. */
@@ -16,6 +17,7 @@ export const secretNameSchema = z.discriminatedUnion("kind", [
       target: z.string().max(4096),
     })
     .strict(),
+  z.object({ kind: z.literal("alert-channel"), channel: z.string().max(255), field: secretFieldSchema }).strict(),
 ]);
 export type SecretName = z.infer<typeof secretNameSchema>;
 

@@ -1,4 +1,6 @@
 import type { Catalogue, Language } from "../../contract/sentence";
+import alertsEn from "../alerts/messages.en.json";
+import alertsZh from "../alerts/messages.zh-CN.json";
 import assessEn from "../assess/messages.en.json";
 import assessZh from "../assess/messages.zh-CN.json";
 import cliEn from "../cli/messages.en.json";
@@ -39,6 +41,7 @@ export const catalogues: Readonly<Record<Language, Catalogue>> = {
   en: merged("en", [
     // No code raises these any more, but journals of released versions store them.
     retiredEn,
+    alertsEn,
     sshEn,
     controlEn,
     filesEn,
@@ -55,6 +58,7 @@ export const catalogues: Readonly<Record<Language, Catalogue>> = {
   ]),
   "zh-CN": merged("zh-CN", [
     retiredZh,
+    alertsZh,
     sshZh,
     controlZh,
     filesZh,

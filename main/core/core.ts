@@ -22,6 +22,7 @@ import { engines, hostEngine } from "../engine/registry";
 import { askHowEnded, parseHowEnded } from "../engine/shared/how-ended";
 import { unknownEngine } from "../engine/unknown-engine";
 import { answer, RequestError, spokenBy } from "./answer";
+import { startAlerting } from "./alerting";
 import { attentionOf } from "./attention";
 import { alarmWords, createAlarms, isQuietNow } from "./alarms";
 import { createByItself } from "./by-itself";
@@ -34,6 +35,7 @@ import { createHostKeyDesk } from "./host-keys";
 import { muteAt } from "./mutes";
 import { withImported } from "./imports";
 import { answerFromKept } from "./kept-secrets";
+import { answerFromPasswordFile, listClusterNames } from "./password-file";
 import { createPasswords } from "./passwords";
 import { createQuestions } from "./questions";
 import { findDataHold, openDataDirectory, openStores } from "./stores";
@@ -97,7 +99,14 @@ export function createCore(parts: CoreParts): Core {
   });
   const clusterIdAt = (node: string, target: string): string | null =>
     clusterAt(inventory.read(), { node, target })?.clusterId ?? null;
-  const kept = answerFromKept(questions, vault, (why) => announce("secret:not-kept", why), clusterIdAt);
+  const alerting = startAlerting({ ...stores, core: parts, clock, vault, care, announce });
+  const fromFile = answerFromPasswordFile(
+    questions,
+    process.env,
+    (node, target) => listClusterNames(inventory.read(), node, target),
+    (problem) => console.error(say(catalogues.en, "en", problem)),
+  );
+  const kept = answerFromKept(fromFile, vault, (why) => announce("secret:not-kept", why), clusterIdAt);
 
   const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
   const config = (): ReturnType<typeof readSshConfig> => readSshConfig(parts.sshConfigPath, desktop);
@@ -189,6 +198,7 @@ export function createCore(parts: CoreParts): Core {
       if (parts.watch && begunAt !== null) {
         const changedAtMs = past.note(assessment, (id) => monitor.evidence(assessment.clusterId, id));
         knownThen.note(assessment, changedAtMs);
+        alerting.notePoll(assessment);
         const alarm = alarmOn(assessment);
         const { language } = preferences.read();
         if (alarm !== null) announce("alarm:raised", alarmWords(alarm, catalogues[language], language));
@@ -281,7 +291,9 @@ export function createCore(parts: CoreParts): Core {
       );
     },
     upcoming: (clusterId, upcoming) => announce("automatic:changed", { clusterId, upcoming }),
-    call: ({ clusterId, name }, what, isUrgent) => {
+    call: (cluster, what, isUrgent) => {
+      alerting.noteRecovery(cluster, what, isUrgent);
+      const { clusterId, name } = cluster;
       const { language, notifies } = preferences.read();
       const body = what.map((one) => say(catalogues[language], language, one)).join(" ");
       const isCalled = isUrgent ? notifies !== false : !isQuiet() && !isMuted(clusterId);
@@ -290,6 +302,7 @@ export function createCore(parts: CoreParts): Core {
   });
   const handlers = createHandlers({
     core: parts,
+    alerting,
     byItself,
     clock,
     ...stores,
@@ -350,6 +363,7 @@ export function createCore(parts: CoreParts): Core {
       monitor.close();
       questions.close();
       // What is on the way to the disk does not wait for hosts that may not answer any more.
+      await alerting.close();
       await history.close();
       await past.close();
       await knownThen.close();

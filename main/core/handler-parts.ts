@@ -6,6 +6,7 @@ import type { ClusterChange } from "../../contract/settings";
 import type { Mute } from "../../contract/mutes";
 import type { Preferences } from "../../contract/preferences";
 import type { Reported } from "../../contract/report";
+import type { Handlers } from "./answer";
 import type { ByItself } from "./by-itself";
 import type { Clock } from "../clock";
 import type { CoreParts } from "./port";
@@ -32,6 +33,7 @@ import type { Questions } from "./questions";
 /** All that requests are answered with. */
 export interface HandlerParts {
   readonly core: CoreParts;
+  readonly alerting: { readonly requests: Pick<Handlers, Extract<keyof Handlers, `alerts:${string}`>> };
   readonly clock: Clock;
   readonly inventory: Document<Cluster[]>;
   readonly preferences: Document<Preferences>;

@@ -96,6 +96,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
 
   const requests: Handlers = {
     ...createClusterDesk(editing),
+    ...parts.alerting.requests,
     ...createRediscoveryHandlers(parts, editing),
     ...createMaintenanceDesk({
       ...parts,

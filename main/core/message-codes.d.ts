@@ -1,3 +1,4 @@
+import type alerts from "../alerts/messages.en.json";
 import type assess from "../assess/messages.en.json";
 import type cli from "../cli/messages.en.json";
 import type discover from "../discover/messages.en.json";
@@ -33,7 +34,8 @@ import type request from "./messages.en.json";
 
 type Under<E extends string, M> = { readonly [K in keyof M & string as `${E}/${K}`]: string };
 
-type OfParts = typeof assess &
+type OfParts = typeof alerts &
+  typeof assess &
   typeof cli &
   typeof control &
   typeof discover &

@@ -9,7 +9,7 @@ export const directoryMarker = "format.json";
 export const secretsFormat = 1;
 
 const documentName =
-  /^(?:format|inventory|preferences|hosts|mutes|maintenance|reported|certificates|secrets|window)\.json(?:\.bak)?$/;
+  /^(?:format|alert-channels|alert-queue|inventory|preferences|hosts|mutes|maintenance|reported|certificates|secrets|window)\.json(?:\.bak)?$/;
 const logName = /^(?:journal(?:-\d+)?|by-itself|changes|certificates|host-keys|debug)\.log$/;
 const databaseName = /^(?:history|past|known)\.sqlite$/;
 

@@ -117,6 +117,12 @@ export async function begin(): Promise<void> {
   listen("question:settled", ({ questionId }) =>
     useStore.setState(({ questions }) => ({ questions: questions.filter((one) => one.questionId !== questionId) })),
   );
+  listen("alerts:changed", ({ channel, failure, queuedCount }) => {
+    if (failure === null) return;
+    useStore.setState({
+      trouble: { code: "alerts/status.failing", facts: { name: channel.name, count: queuedCount } },
+    });
+  });
   listen("secret:not-kept", (trouble) => useStore.setState({ trouble }));
   listen("discovery:progress", ({ line }) => useStore.setState(({ progress }) => ({ progress: [...progress, line] })));
   listen("preferences:changed", (preferences) => {

@@ -4,6 +4,7 @@ import type { Preferences } from "../../contract/preferences";
 import { request } from "../api";
 import { useWords } from "../i18n/words";
 import { ask, useStore } from "../state/store";
+import { AlertSettings } from "./alerts/alert-settings";
 import { HelpSettings } from "./help-settings";
 import { HostKeysSettings } from "./host-keys-settings";
 import { KeptSecretsSettings } from "./kept-secrets-settings";
@@ -59,6 +60,7 @@ export function SettingsView(): ReactElement {
         onChange={(event) => change({ automaticOff: event.currentTarget.checked ? undefined : true })}
       />
       <NotificationSettings preferences={preferences} change={change} />
+      <AlertSettings />
       <HostKeysSettings />
       <KeptSecretsSettings />
       <HelpSettings />

@@ -45,6 +45,7 @@ export const answers: Answers = {
   "about:read": () => ({ version: "gallery", electron: "", engines: [] }),
   "catalogue:read": ({ language }) => ({ ...catalogues[language] }),
   "preferences:read": (_taken, { language, colours }) => ({ ...standardPreferences, language, colours }),
+  "alerts:list": () => [],
   "damage:read": () => [],
   "fleet:read": (_taken, wish) =>
     wish.clusterIds.map((clusterId) =>

@@ -1,0 +1,65 @@
+// Validates a channel, and decides which of its values may be written to the channel file.
+import { z } from "zod";
+import { channelNeeds, inKeyStorage, secretFields, type Channel, type SecretField } from "../../contract/alerts";
+import { sentence, type Sentence } from "../../contract/sentence";
+
+export type SecretSource =
+  | { readonly from: "env" | "file" | "credential"; readonly name: string }
+  | { readonly from: "key-storage" }
+  | { readonly from: "literal"; readonly value: string };
+
+export function parseSource(text: string): SecretSource {
+  if (text === inKeyStorage) return { from: "key-storage" };
+  const [, from, name = ""] = /^(env|file|credential):(.*)$/s.exec(text) ?? [];
+  return from === "env" || from === "file" || from === "credential" ? { from, name } : { from: "literal", value: text };
+}
+
+/** True for a value that must not be written to disk in the clear. The path of a webhook or robot URL is its token. */
+export function isLiteralSecret(channel: Channel, field: SecretField): boolean {
+  const source = parseSource(channel[field]);
+  if (source.from !== "literal" || source.value === "") return false;
+  if (field === "key" || !URL.canParse(source.value)) return true;
+  const { username, password, search } = new URL(source.value);
+  if (username !== "" || password !== "" || search !== "") return true;
+  return field === "url" && !["email", "alertmanager", "pagerduty"].includes(channel.kind);
+}
+
+/** Returns what is wrong with the value of a secret, without quoting it; null if nothing is. */
+export function checkSecretValue({ kind }: Channel, field: SecretField, value: string): Sentence | null {
+  if (field === "key" || value === "") return null;
+  const schemes = field === "url" && kind === "email" ? ["smtp", "smtps"] : ["http", "https"];
+  const url = URL.canParse(value) ? new URL(value) : null;
+  if (url !== null && url.hostname !== "" && schemes.includes(url.protocol.slice(0, -1))) return null;
+  return sentence("alerts/url-invalid", { field, schemes: schemes.map((scheme) => `${scheme}://`).join(", ") });
+}
+
+const addressSchema = z.string().regex(/^[^\s<>,;"@]+@[^\s<>,;"@]+$/);
+
+/** Returns why the channel cannot be saved, or null. */
+export function checkChannel(channel: Channel): Sentence | null {
+  const { kind } = channel;
+  for (const field of secretFields) {
+    const need = field === "proxy" ? "optional" : channelNeeds[kind][field];
+    if (channel[field] === "" && need === "required") return sentence("alerts/field-required", { field, kind });
+    if (channel[field] !== "" && need === "unused") return sentence("alerts/field-unused", { field, kind });
+    const problem = checkSource(channel, field);
+    if (problem !== null) return problem;
+  }
+  if (kind !== "email") {
+    const field = channel.from === "" ? "to" : "from";
+    return channel[field].length === 0 ? null : sentence("alerts/field-unused", { field, kind });
+  }
+  if (channel.from === "" || channel.to.length === 0)
+    return sentence("alerts/field-required", { field: channel.from === "" ? "from" : "to", kind });
+  const address = [channel.from, ...channel.to].find((one) => !addressSchema.safeParse(one).success);
+  return address === undefined ? null : sentence("alerts/address-invalid", { address });
+}
+
+const namePatterns = { env: /^[A-Za-z_]\w*$/, credential: /^[\w][\w.-]*$/, file: /^(?:\/|[A-Za-z]:[\\/]|\\\\)/ };
+
+function checkSource(channel: Channel, field: SecretField): Sentence | null {
+  const source = parseSource(channel[field]);
+  if (source.from === "literal") return checkSecretValue(channel, field, source.value);
+  if (source.from === "key-storage" || namePatterns[source.from].test(source.name)) return null;
+  return sentence("alerts/source-invalid", { field });
+}

@@ -1,0 +1,155 @@
+import { isDeepStrictEqual } from "node:util";
+import type { Channel, ChannelStatus } from "../../contract/alerts";
+import type { Cluster } from "../../contract/inventory";
+import { sentence } from "../../contract/sentence";
+import { enqueue, recordDelivery, selectBatch } from "./queue";
+import { resolveSecrets, type SecretReaders } from "./secrets";
+import { services } from "./services/registry";
+import type { Delivery } from "./services/service";
+import { createEvent, findQueue, updateQueue, type AlertEvent, type AlertState } from "./state";
+import { coversCluster, forgetRemoved, trackPoll, type Poll, type Wording } from "./track";
+
+export interface DispatcherDeps extends SecretReaders {
+  readonly stored: { read(): AlertState; write(state: AlertState): Promise<void> };
+  readChannels(): readonly Channel[];
+  readClusters(): readonly Cluster[];
+  readWording(): Wording;
+  nowMs(): number;
+  /** Names this computer in heartbeats and test messages. */
+  readonly hostName: string;
+  /** False while another process sends the alerts of this data directory. */
+  claimSending(): boolean;
+  /** Called when a channel starts or stops failing, or gives alerts up. */
+  statusChanged(status: ChannelStatus): void;
+  storeFailed(this: void, error: unknown): void;
+}
+
+export interface Dispatcher {
+  notePoll(poll: Omit<Poll, "channels" | "wording">): void;
+  /** Queues a notice of an automatic recovery. Mutes, quiet hours and levels do not hold it back, since the cluster is being changed. */
+  noteRecovery(
+    cluster: Cluster,
+    notice: { readonly code: string; readonly text: string; readonly hasFailed: boolean },
+  ): void;
+  /** Sends what is due, and resolves when those messages have been answered. Call it about once a second. */
+  tick(): Promise<void>;
+  sendTest(channel: Channel): Promise<Delivery>;
+  readStatus(channel: Channel): ChannelStatus;
+  /** Resolves when the state is on disk. A message that is still under way stays queued, and is sent again at the next start. */
+  close(): Promise<void>;
+}
+
+export function createDispatcher(deps: DispatcherDeps): Dispatcher {
+  /** Null until this process is the sender. The copy in memory leads, so alerts still go out when the disk is full. */
+  let state: AlertState | null = null;
+  let saving = Promise.resolve();
+  let isClosed = false;
+  const sending = new Set<string>();
+  const repeatedAt = new Map<string, number>();
+  const readState = (): AlertState => state ?? deps.stored.read();
+
+  function change(update: (before: AlertState) => AlertState): void {
+    const hasWork = deps.readChannels().length > 0 || readState().queues.length > 0;
+    if (isClosed || !hasWork || !deps.claimSending()) return;
+    const before = readState();
+    const next = update(before);
+    state = isDeepStrictEqual(before, next) ? before : next;
+    if (state === before) return;
+    // A state that a later one has replaced meanwhile is not written.
+    saving = saving.then(() => (state === next ? deps.stored.write(next) : undefined)).catch(deps.storeFailed);
+  }
+
+  function createOwnEvent(type: "heartbeat" | "test"): AlertEvent {
+    const facts = { host: deps.hostName, count: deps.readClusters().length };
+    const title = deps.readWording().format(sentence(`alerts/${type}`, facts));
+    const nowMs = deps.nowMs();
+    const blank = { clusterId: "", cluster: "", engine: "", environment: null, code: "", remedy: "" };
+    return createEvent(
+      { ...blank, key: type, subject: deps.hostName, level: "watch", title, startedAt: nowMs },
+      type,
+      nowMs,
+    );
+  }
+
+  async function send(channel: Channel, events: readonly AlertEvent[]): Promise<Delivery> {
+    const resolved = await resolveSecrets(channel, deps);
+    if ("problem" in resolved) return { outcome: "failed", reason: resolved.problem };
+    const active = readState().active.filter(({ channels }) => channels.includes(channel.name));
+    const message = { channel, events, active, ...resolved, wording: deps.readWording(), nowMs: deps.nowMs() };
+    return services[channel.kind].send(message);
+  }
+
+  function readStatus(channel: Channel): ChannelStatus {
+    const { events, lastDeliveredAt, failure, dropped } = findQueue(readState(), channel.name);
+    return { channel, queuedCount: events.length, lastDeliveredAt, failure, dropped };
+  }
+
+  /** Returns the firing alerts if the service needs to hear them again now. */
+  function listRepeats(channel: Channel, nowMs: number): readonly AlertEvent[] {
+    const { repeatEveryMs = Infinity } = services[channel.kind];
+    const isDue = Math.abs(nowMs - (repeatedAt.get(channel.name) ?? 0)) >= repeatEveryMs;
+    if (!isDue || findQueue(readState(), channel.name).events.length > 0) return [];
+    repeatedAt.set(channel.name, nowMs);
+    const active = readState().active.filter(({ channels }) => channels.includes(channel.name));
+    return active.map((alert) => createEvent(alert, "firing", nowMs));
+  }
+
+  async function serve(channel: Channel): Promise<void> {
+    const service = services[channel.kind];
+    const batch = selectBatch(findQueue(readState(), channel.name), service, deps.nowMs());
+    const events = batch.length > 0 ? batch : listRepeats(channel, deps.nowMs());
+    if (events.length === 0) return;
+    const before = readStatus(channel);
+    const delivery = await send(channel, events);
+    change((now) =>
+      updateQueue(now, channel.name, (queue) => recordDelivery(queue, batch, delivery, service, deps.nowMs())),
+    );
+    const after = readStatus(channel);
+    if (!isDeepStrictEqual([before.failure?.reason, before.dropped], [after.failure?.reason, after.dropped]))
+      deps.statusChanged(after);
+  }
+
+  function addHeartbeat(before: AlertState, { name, heartbeatMinutes }: Channel): AlertState {
+    const { lastHeartbeatAt, events } = findQueue(before, name);
+    const isDue = heartbeatMinutes > 0 && Math.abs(deps.nowMs() - (lastHeartbeatAt ?? 0)) >= heartbeatMinutes * 60_000;
+    if (!isDue || events.some(({ type }) => type === "heartbeat")) return before;
+    const queued = enqueue(before, name, createOwnEvent("heartbeat"));
+    return updateQueue(queued, name, (queue) => ({ ...queue, lastHeartbeatAt: deps.nowMs() }));
+  }
+
+  return {
+    notePoll: (poll) =>
+      change((before) => trackPoll(before, { ...poll, channels: deps.readChannels(), wording: deps.readWording() })),
+    noteRecovery: (cluster, { code, text, hasFailed }) => {
+      const { clusterId, name, engine, environment = null } = cluster;
+      const about = { clusterId, cluster: name, engine, environment, code, subject: "", title: text, remedy: "" };
+      const level = hasFailed ? "critical" : "watch";
+      const event = createEvent(
+        { ...about, key: `${clusterId} ${code}`, level, startedAt: deps.nowMs() },
+        "recovery",
+        deps.nowMs(),
+      );
+      const channels = deps.readChannels().filter((channel) => coversCluster(channel, cluster));
+      change((before) => channels.reduce((next, channel) => enqueue(next, channel.name, event), before));
+    },
+    tick: async () => {
+      const channels = deps.readChannels();
+      change((before) => {
+        const clusterIds = new Set(deps.readClusters().map(({ clusterId }) => clusterId));
+        const current = forgetRemoved(before, clusterIds, new Set(channels.map(({ name }) => name)), deps.nowMs());
+        return channels.reduce(addHeartbeat, current);
+      });
+      if (state === null) return;
+      // A receiver that hangs delays only its own channel.
+      const idle = channels.filter(({ name }) => !sending.has(name));
+      for (const { name } of idle) sending.add(name);
+      await Promise.all(idle.map((channel) => serve(channel).finally(() => sending.delete(channel.name))));
+    },
+    sendTest: (channel) => send(channel, [createOwnEvent("test")]),
+    readStatus,
+    close: () => {
+      isClosed = true;
+      return saving;
+    },
+  };
+}

@@ -1,0 +1,125 @@
+// The fleet in Prometheus's text format, version 0.0.4.
+import type { ChannelStatus } from "../../contract/alerts";
+import type { Assessment, ClusterSummary } from "../../contract/assessment";
+import type { Unit } from "../../contract/figure";
+import { levelSchema, type MemberView } from "../../contract/health";
+import { isStale, levelNow } from "../../contract/level";
+import { assessStatusNow } from "../../contract/verdicts";
+
+export interface ClusterSample {
+  readonly summary: ClusterSummary;
+  /** Null before the first poll. */
+  readonly assessment: Assessment | null;
+}
+
+const helpTexts = {
+  cluster_level: "1 for the cluster's current level, 0 for the others. Stale readings are unknown.",
+  cluster_status: "1 for the current level of the cluster's health, balance and consistency.",
+  cluster_muted: "1 while the cluster is muted.",
+  last_poll_timestamp_seconds: "When the cluster was last polled.",
+  last_poll_age_seconds: "Age of the last poll when these metrics were written.",
+  findings: "Current findings by code and level.",
+  failures_tolerated: "How many more members may fail before service or data is lost.",
+  member_replaceable: "1 if the cluster could recover from the loss of this member, 0 if only its return would help.",
+  host_reachable: "1 if the host answers over SSH.",
+  member_lag_bytes: "Replication lag of a member.",
+  member_lag_seconds: "Replication lag of a member.",
+  member_lag_entries: "Replication lag of a member in log entries or transactions.",
+  alerts_queued: "Alerts that wait for delivery.",
+  alert_channel_failing: "1 if the last delivery to the channel failed.",
+} as const;
+
+type Name = keyof typeof helpTexts;
+type Sample = readonly [name: Name, labels: Readonly<Record<string, string>>, value: number | boolean];
+
+export function formatMetrics(
+  clusters: readonly ClusterSample[],
+  channels: readonly ChannelStatus[],
+  nowMs: number,
+): string {
+  const samples: readonly Sample[] = [
+    ...clusters.flatMap((cluster) => {
+      const { name, engine, environment } = cluster.summary;
+      const common = { cluster: name, engine, ...(environment !== null && { environment }) };
+      return sampleCluster(cluster, nowMs).map(([metric, labels, value]): Sample => [
+        metric,
+        { ...common, ...labels },
+        value,
+      ]);
+    }),
+    ...channels.flatMap(({ channel, queuedCount, failure }): readonly Sample[] => [
+      ["alerts_queued", { channel: channel.name }, queuedCount],
+      ["alert_channel_failing", { channel: channel.name }, failure !== null],
+    ]),
+  ];
+  return Object.entries(helpTexts)
+    .flatMap(([name, help]) => {
+      // Prometheus rejects a series that appears twice.
+      const series = new Map(
+        samples.filter(([own]) => own === name).map(([, labels, value]) => [formatLabels(labels), value]),
+      );
+      const lines = [...series].map(([labels, value]) => `evenkeel_${name}{${labels}} ${Number(value)}\n`);
+      return lines.length === 0 ? [] : [`# HELP evenkeel_${name} ${help}\n# TYPE evenkeel_${name} gauge\n`, ...lines];
+    })
+    .join("");
+}
+
+function formatLabels(labels: Sample[1]): string {
+  const escape = (value: string): string => value.replace(/[\\"]/g, "\\$&").replaceAll("\n", "\\n");
+  return Object.entries(labels)
+    .map(([name, value]) => `${name}="${escape(value)}"`)
+    .join(",");
+}
+
+/** A value that was not read, or is stale, has no sample. It is never reported as zero. */
+function sampleCluster({ summary, assessment }: ClusterSample, nowMs: number): readonly Sample[] {
+  const current = levelNow(summary, nowMs);
+  const always: readonly Sample[] = [
+    ...levelSchema.options.map((level): Sample => ["cluster_level", { level }, level === current]),
+    ["cluster_muted", {}, summary.mute !== null],
+  ];
+  if (assessment === null) return always;
+  const polled: readonly Sample[] = [
+    ...always,
+    ...Object.entries(assessStatusNow(assessment, nowMs)).map(([aspect, level]): Sample => [
+      "cluster_status",
+      { aspect, level },
+      1,
+    ]),
+    ["last_poll_timestamp_seconds", {}, assessment.takenAt / 1_000],
+    ["last_poll_age_seconds", {}, Math.max(0, nowMs - assessment.takenAt) / 1_000],
+  ];
+  if (isStale(assessment, nowMs)) return polled;
+  const { findings, ifGone, nodes, members } = assessment;
+  const counts = new Map<string, number>();
+  for (const { code, level } of findings) counts.set(`${code} ${level}`, (counts.get(`${code} ${level}`) ?? 0) + 1);
+  return [
+    ...polled,
+    ...findings.map(({ code, level }): Sample => ["findings", { code, level }, counts.get(`${code} ${level}`) ?? 1]),
+    ...(summary.tolerates === null ? [] : [["failures_tolerated", {}, summary.tolerates] as const]),
+    ...ifGone
+      .filter(({ level }) => level !== "unknown")
+      .map(({ member, level }): Sample => ["member_replaceable", { member }, level !== "critical"]),
+    ...nodes.map(({ node, reachability }): Sample => [
+      "host_reachable",
+      { host: node },
+      reachability.state === "reachable",
+    ]),
+    ...members.flatMap(sampleLag),
+  ];
+}
+
+const lagMetrics: Partial<Record<Unit, readonly [Name, number]>> = {
+  bytes: ["member_lag_bytes", 1],
+  duration: ["member_lag_seconds", 1_000],
+  count: ["member_lag_entries", 1],
+};
+
+function sampleLag({ member, figures }: MemberView): readonly Sample[] {
+  return figures.flatMap(({ name, figure }): readonly Sample[] => {
+    if (!/\/figure\.(?:lag|behind)/.test(name) || figure.state !== "known" || typeof figure.value !== "number")
+      return [];
+    const metric = lagMetrics[figure.unit];
+    return metric === undefined ? [] : [[metric[0], { member }, figure.value / metric[1]]];
+  });
+}

@@ -1,0 +1,54 @@
+import { join } from "node:path";
+import { secretFields, type Channel, type SecretField } from "../../contract/alerts";
+import { sentence, type Sentence } from "../../contract/sentence";
+import { bytesOf } from "../files/plain-file";
+import { checkSecretValue, parseSource, type SecretSource } from "./channel-check";
+import { readErrorCode } from "./services/http";
+
+export interface SecretReaders {
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Null if the key storage lacks the value or cannot be opened by this process. */
+  readStored(channel: string, field: SecretField): Promise<string | null>;
+}
+
+type Resolved = { readonly secrets: Readonly<Record<SecretField, string>> } | { readonly problem: Sentence };
+
+/** Reads the secrets at every attempt, so that a corrected file takes effect without a restart. */
+export async function resolveSecrets(channel: Channel, readers: SecretReaders): Promise<Resolved> {
+  const secrets = { url: "", key: "", proxy: "" };
+  for (const field of secretFields.filter((one) => channel[one] !== "")) {
+    const source = channel[field];
+    try {
+      secrets[field] = (await readSource(parseSource(source), channel.name, field, readers))?.trim() ?? "";
+    } catch (error) {
+      return { problem: sentence("alerts/secret-unreadable", { field, source, code: readErrorCode(error) }) };
+    }
+    if (secrets[field] === "") return { problem: sentence("alerts/secret-missing", { field, source }) };
+    const problem = checkSecretValue(channel, field, secrets[field]);
+    if (problem !== null) return { problem };
+  }
+  return { secrets };
+}
+
+async function readSource(
+  source: SecretSource,
+  channel: string,
+  field: SecretField,
+  readers: SecretReaders,
+): Promise<string | null> {
+  const readFile = async (path: string): Promise<string> => (await bytesOf(path, 64 << 10)).toString("utf8");
+  switch (source.from) {
+    case "literal":
+      return source.value;
+    case "env":
+      return readers.environment[source.name] ?? null;
+    case "file":
+      return readFile(source.name);
+    case "credential": {
+      const directory = readers.environment["CREDENTIALS_DIRECTORY"];
+      return directory === undefined ? null : readFile(join(directory, source.name));
+    }
+    case "key-storage":
+      return readers.readStored(channel, field);
+  }
+}

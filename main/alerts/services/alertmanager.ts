@@ -1,0 +1,48 @@
+// Prometheus Alertmanager's API v2. Labels identify an alert, so everything that can change is an annotation.
+import type { AlertEvent } from "../state";
+import { postJson } from "./http";
+import type { Message, Service } from "./service";
+
+const path = "/api/v2/alerts";
+/** Alertmanager resolves an alert that is not repeated by then. */
+const lifetimeMs = 10 * 60_000;
+
+function describeEvent(event: AlertEvent, { channel, nowMs }: Message): object {
+  const { type, cluster, engine, environment, code, subject, level, title, remedy } = event;
+  const hasEnded = type === "resolved" || type === "withdrawn";
+  const alertname = {
+    recovery: "EvenkeelAutomaticRecovery",
+    heartbeat: "EvenkeelHeartbeat",
+    test: "EvenkeelTest",
+  }[type as string];
+  const severity = alertname !== undefined && level !== "critical" ? "info" : level;
+  const labels = {
+    alertname: alertname ?? code.split("/").at(-1),
+    cluster,
+    engine,
+    environment,
+    code,
+    subject,
+    severity,
+  };
+  const livesMs = type === "heartbeat" ? Math.max(lifetimeMs, 2 * channel.heartbeatMinutes * 60_000) : lifetimeMs;
+  return {
+    labels: Object.fromEntries(Object.entries(labels).filter(([, value]) => Boolean(value))),
+    annotations: { summary: title, ...(remedy !== "" && { description: remedy }) },
+    // Alertmanager refuses an alert that ends before it starts, as it could after the clock was set back.
+    startsAt: new Date(Math.min(event.startedAt, event.at, nowMs)).toISOString(),
+    endsAt: new Date(hasEnded ? event.at : nowMs + livesMs).toISOString(),
+  };
+}
+
+export const alertmanager: Service = {
+  minIntervalMs: 0,
+  repeatEveryMs: 60_000,
+  countBatch: (events) => Math.min(events.length, 200),
+  send: (message) => {
+    const { url, proxy } = message.secrets;
+    const latest = new Map(message.events.map((event) => [event.key, event]));
+    const body = JSON.stringify([...latest.values()].map((event) => describeEvent(event, message)));
+    return postJson({ url: url.endsWith(path) ? url : url.replace(/\/?$/, path), proxy, body });
+  },
+};

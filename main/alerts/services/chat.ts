@@ -1,0 +1,105 @@
+// Group robots of Slack, DingTalk, WeCom and Feishu. The last three report errors inside HTTP 200.
+import { createHmac } from "node:crypto";
+import { z } from "zod";
+import { sentence } from "../../../contract/sentence";
+import { formatText, listAnnounced } from "../text";
+import { postJson } from "./http";
+import { delivered, type Delivery, type Message, type Service } from "./service";
+
+interface Robot {
+  readonly minIntervalMs: number;
+  readonly maxTextBytes: number;
+  escape(this: void, text: string): string;
+  createPost(text: string, message: Message): { readonly url: string; readonly body: object };
+  checkBody(this: void, body: string): Delivery;
+}
+
+function defineRobot(robot: Robot): Service {
+  return {
+    minIntervalMs: robot.minIntervalMs,
+    countBatch: (events) => events.length,
+    send: (message) => {
+      const events = listAnnounced(message.events);
+      if (events.length === 0) return Promise.resolve(delivered);
+      const text = formatText(events, message.wording, robot.maxTextBytes, robot.escape);
+      const { url, body } = robot.createPost(text, message);
+      return postJson({ url, proxy: message.secrets.proxy, body: JSON.stringify(body) }, robot.checkBody);
+    },
+  };
+}
+
+/** These services have no escape for their mention tags (`<@id>`, `<at>`), so the characters are replaced by their full-width forms. */
+function disarmMentions(text: string): string {
+  return text.replaceAll("<", "＜").replaceAll(">", "＞").replaceAll("@", "＠");
+}
+
+const unreadable: Delivery = { outcome: "failed", reason: sentence("alerts/reply-unreadable") };
+const replySchema = z.object({ errcode: z.number().optional(), code: z.number().optional() });
+
+/** `rejecting`: codes that refuse this very message. `throttling`: codes that ask for a pause of that many milliseconds. */
+function checkCode(rejecting: readonly number[], throttling: Readonly<Record<number, number>>): Robot["checkBody"] {
+  return (body) => {
+    let json: unknown;
+    try {
+      json = JSON.parse(body);
+    } catch {
+      return unreadable;
+    }
+    const reply = replySchema.safeParse(json).data;
+    const code = reply?.errcode ?? reply?.code;
+    if (code === undefined) return unreadable;
+    if (code === 0) return delivered;
+    const reason = sentence("alerts/service-error", { code: String(code) });
+    if (rejecting.includes(code)) return { outcome: "rejected", reason };
+    return { outcome: "failed", reason, retryAfterMs: throttling[code] ?? 0 };
+  };
+}
+
+export const slack = defineRobot({
+  minIntervalMs: 1_000,
+  maxTextBytes: 4_000,
+  escape: (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;"),
+  createPost: (text, { secrets }) => ({ url: secrets.url, body: { text, mrkdwn: false, unfurl_links: false } }),
+  checkBody: (body) => (body.trim() === "ok" ? delivered : unreadable),
+});
+
+/** DingTalk blocks a robot for ten minutes once it exceeds 20 messages a minute. */
+export const dingtalk = defineRobot({
+  minIntervalMs: 3_500,
+  maxTextBytes: 18_000,
+  escape: disarmMentions,
+  createPost: (content, { secrets, nowMs }) => {
+    const url = new URL(secrets.url);
+    if (secrets.key !== "") {
+      url.searchParams.set("timestamp", String(nowMs));
+      url.searchParams.set(
+        "sign",
+        createHmac("sha256", secrets.key).update(`${nowMs}\n${secrets.key}`).digest("base64"),
+      );
+    }
+    return { url: url.href, body: { msgtype: "text", text: { content } } };
+  },
+  checkBody: checkCode([460101], { 410100: 610_000, 130101: 610_000 }),
+});
+
+export const wecom = defineRobot({
+  minIntervalMs: 3_500,
+  maxTextBytes: 2_048,
+  escape: disarmMentions,
+  createPost: (content, { secrets }) => ({ url: secrets.url, body: { msgtype: "text", text: { content } } }),
+  checkBody: checkCode([40058], { 45009: 60_000 }),
+});
+
+/** Feishu counts in seconds, and uses as the HMAC key what DingTalk uses as the message. */
+export const feishu = defineRobot({
+  minIntervalMs: 1_000,
+  maxTextBytes: 9_000,
+  escape: disarmMentions,
+  createPost: (text, { secrets, nowMs }) => {
+    const timestamp = String(Math.floor(nowMs / 1_000));
+    const sign = createHmac("sha256", `${timestamp}\n${secrets.key}`).digest("base64");
+    const signature = secrets.key === "" ? {} : { timestamp, sign };
+    return { url: secrets.url, body: { ...signature, msg_type: "text", content: { text } } };
+  },
+  checkBody: checkCode([9499], { 11232: 60_000 }),
+});

@@ -1,0 +1,61 @@
+import { sentence } from "../../../contract/sentence";
+import { formatHeadline, listAnnounced, rankEvents, truncateBytes } from "../text";
+import { readErrorCode } from "./http";
+import { delivered, type Delivery, type Message, type Service } from "./service";
+
+const timeoutMs = 15_000;
+
+async function sendMail({ channel, secrets, events: all, wording }: Message): Promise<Delivery> {
+  const events = listAnnounced(all);
+  const [worst] = rankEvents(events);
+  if (worst === undefined) return delivered;
+  const url = new URL(secrets.url);
+  const host = url.hostname.replace(/^\[|\]$/g, "");
+  const isSecure = url.protocol === "smtps:";
+  const isLocal = ["localhost", "127.0.0.1", "::1"].includes(host);
+  const hasLogin = url.username !== "";
+  // Loaded on first use: most installations never send mail.
+  const { createTransport } = await import("nodemailer");
+  const options = {
+    host,
+    port: Number(url.port) || (isSecure ? 465 : 25),
+    secure: isSecure,
+    // A password never crosses the network unencrypted. A local relay's certificate is rarely valid for "localhost".
+    requireTLS: hasLogin && !isLocal,
+    ignoreTLS: isLocal && secrets.proxy === "",
+    ...(hasLogin && { auth: { user: decodeURIComponent(url.username), pass: decodeURIComponent(url.password) } }),
+    ...(secrets.proxy !== "" && { proxy: secrets.proxy }),
+    connectionTimeout: timeoutMs,
+    greetingTimeout: timeoutMs,
+    socketTimeout: timeoutMs,
+  };
+  const more = events.length > 1 ? ` (+${events.length - 1})` : "";
+  const paragraphs = events.map((event) =>
+    [formatHeadline(event, wording), new Date(event.at).toISOString(), event.type === "firing" ? event.remedy : ""]
+      .join("\n")
+      .trim(),
+  );
+  const { rejected } = await createTransport(options).sendMail({
+    from: channel.from,
+    to: channel.to,
+    subject: truncateBytes(formatHeadline(worst, wording), 200) + more,
+    text: `${paragraphs.join("\n\n")}\n`,
+  });
+  // The other recipients have the message, so it is not sent again.
+  if (rejected.length === 0) return delivered;
+  return { outcome: "rejected", reason: sentence("alerts/recipients-rejected", { count: rejected.length }) };
+}
+
+export const email: Service = {
+  minIntervalMs: 2_000,
+  countBatch: (events) => Math.min(events.length, 500),
+  send: (message) =>
+    sendMail(message).catch((error: unknown): Delivery => {
+      const code = readErrorCode(error);
+      const status = error instanceof Error && "responseCode" in error ? Number(error.responseCode) : 0;
+      if (!status) return { outcome: "failed", reason: sentence("alerts/connection-failed", { code }) };
+      const reason = sentence("alerts/smtp-status", { status: String(status), code });
+      // A login or TLS setting can be corrected; a 5xx to the message itself is final.
+      return { outcome: status >= 500 && ["EENVELOPE", "EMESSAGE"].includes(code) ? "rejected" : "failed", reason };
+    }),
+};

@@ -1,0 +1,86 @@
+import { request as requestHttp, type Agent } from "node:http";
+import { request as requestHttps } from "node:https";
+import { HttpProxyAgent } from "http-proxy-agent";
+import { HttpsProxyAgent } from "https-proxy-agent";
+import { sentence } from "../../../contract/sentence";
+import { delivered, type Delivery } from "./service";
+
+export interface JsonPost {
+  readonly url: string;
+  readonly proxy: string;
+  readonly body: string;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+interface Reply {
+  readonly status: number;
+  readonly retryAfter: string | undefined;
+  readonly body: string;
+}
+
+const timeoutMs = 15_000;
+const maxReplyBytes = 64 << 10;
+
+/** Posts once and follows no redirect. `checkBody` judges a 2xx reply, for services that report errors inside one. */
+export async function postJson(
+  post: JsonPost,
+  checkBody: (body: string) => Delivery = () => delivered,
+): Promise<Delivery> {
+  let reply: Reply;
+  try {
+    reply = await send(post);
+  } catch (error) {
+    return { outcome: "failed", reason: sentence("alerts/connection-failed", { code: readErrorCode(error) }) };
+  }
+  const { status, retryAfter, body } = reply;
+  if (status >= 200 && status < 300) return checkBody(body);
+  const reason = sentence("alerts/http-status", { status: String(status) });
+  // A wrong URL or token (401, 403, 404) can be corrected, and the queued alerts are then still wanted.
+  if ([400, 410, 413, 422].includes(status)) return { outcome: "rejected", reason };
+  return { outcome: "failed", reason, retryAfterMs: /^\d+$/.test(retryAfter ?? "") ? Number(retryAfter) * 1_000 : 0 };
+}
+
+/** An error's message may quote the URL, so only its code is shown. */
+export function readErrorCode(error: unknown): string {
+  if (!(error instanceof Error)) return "unknown";
+  if (error.name === "AbortError") return "ETIMEDOUT";
+  return "code" in error && typeof error.code === "string" ? error.code : error.name;
+}
+
+function createAgent(url: URL, proxy: string): Agent | false {
+  if (proxy === "") return false;
+  return url.protocol === "https:" ? new HttpsProxyAgent(proxy) : new HttpProxyAgent(proxy);
+}
+
+function send({ url: text, proxy, body, headers }: JsonPost): Promise<Reply> {
+  return new Promise((resolve, reject) => {
+    const url = new URL(text);
+    const signal = AbortSignal.timeout(timeoutMs);
+    // A request that still waits for its proxy has no socket, and would not report the abort.
+    signal.addEventListener("abort", () => reject(new DOMException("timeout", "AbortError")));
+    const options = {
+      method: "POST",
+      agent: createAgent(url, proxy),
+      signal,
+      headers: {
+        "content-type": "application/json; charset=utf-8",
+        "content-length": Buffer.byteLength(body),
+        ...headers,
+      },
+    };
+    const request = (url.protocol === "https:" ? requestHttps : requestHttp)(url, options, (response) => {
+      let received = "";
+      const finish = (): void =>
+        resolve({ status: response.statusCode ?? 0, retryAfter: response.headers["retry-after"], body: received });
+      response.setEncoding("utf8");
+      response.on("data", (chunk: string) => {
+        received += chunk;
+        if (received.length <= maxReplyBytes) return;
+        finish();
+        response.destroy();
+      });
+      response.once("end", finish).once("error", reject);
+    });
+    request.on("error", reject).end(body);
+  });
+}

@@ -1,0 +1,78 @@
+// What alerting keeps on disk. Active alerts and queues share one file, so a crash cannot mark an alert as sent without queueing it.
+import { z } from "zod";
+import { alertLevelSchema, channelStatusSchema } from "../../contract/alerts";
+import { environmentSchema } from "../../contract/inventory";
+
+const alertSchema = z.object({
+  /** The same from the firing of an alert to its resolution. */
+  key: z.string(),
+  clusterId: z.string(),
+  cluster: z.string(),
+  engine: z.string(),
+  environment: environmentSchema.nullable(),
+  code: z.string(),
+  /** The member, host or object; empty for the whole cluster. */
+  subject: z.string(),
+  level: alertLevelSchema,
+  title: z.string(),
+  remedy: z.string(),
+  startedAt: z.number(),
+});
+export type Alert = z.infer<typeof alertSchema>;
+
+const eventSchema = alertSchema.extend({
+  id: z.string(),
+  /** `withdrawn`: the alert ends without good news, because its level changed or its cluster was removed. */
+  type: z.enum(["firing", "resolved", "withdrawn", "recovery", "heartbeat", "test"]),
+  at: z.number(),
+});
+export type AlertEvent = z.infer<typeof eventSchema>;
+
+const activeAlertSchema = alertSchema.extend({
+  /** The channels whose queues have received it. */
+  channels: z.array(z.string()),
+  /** The hosts that were unreachable when the finding was last seen. */
+  unreachableNodes: z.array(z.string()),
+  /** Consecutive polls that showed the finding to be gone. */
+  clearPolls: z.number(),
+});
+export type ActiveAlert = z.infer<typeof activeAlertSchema>;
+
+const queueSchema = channelStatusSchema.pick({ lastDeliveredAt: true, failure: true, dropped: true }).extend({
+  channel: z.string(),
+  events: z.array(eventSchema),
+  /** How many events the message being retried holds; 0 before its first attempt. A retry must repeat the same message. */
+  retriedCount: z.number(),
+  failedAttempts: z.number(),
+  notBefore: z.number(),
+  lastHeartbeatAt: z.number().nullable(),
+});
+export type Queue = z.infer<typeof queueSchema>;
+
+export const alertStateSchema = z.object({ active: z.array(activeAlertSchema), queues: z.array(queueSchema) });
+export type AlertState = z.infer<typeof alertStateSchema>;
+
+export const emptyAlertState: AlertState = { active: [], queues: [] };
+
+export function findQueue({ queues }: AlertState, channel: string): Queue {
+  const empty = { events: [], retriedCount: 0, failedAttempts: 0, notBefore: 0, dropped: [] };
+  return (
+    queues.find((queue) => queue.channel === channel) ?? {
+      ...empty,
+      channel,
+      lastDeliveredAt: null,
+      lastHeartbeatAt: null,
+      failure: null,
+    }
+  );
+}
+
+export function updateQueue(state: AlertState, channel: string, change: (queue: Queue) => Queue): AlertState {
+  const others = state.queues.filter((queue) => queue.channel !== channel);
+  return { ...state, queues: [...others, change(findQueue(state, channel))] };
+}
+
+export function createEvent(alert: Alert, type: AlertEvent["type"], at: number): AlertEvent {
+  // Parsing leaves out the fields that only an active alert has.
+  return { ...alertSchema.parse(alert), type, at, id: `${alert.key} ${type} ${at}` };
+}

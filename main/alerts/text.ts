@@ -1,0 +1,60 @@
+// Plain-text messages for people: chat and e-mail.
+import { alertLevels } from "../../contract/alerts";
+import { sentence } from "../../contract/sentence";
+import type { AlertEvent } from "./state";
+import type { Wording } from "./track";
+
+const maxLineBytes = 900;
+/** Room for the line that says how many events were left out. */
+const omissionBytes = 120;
+
+/** Returns one line. Text from hosts cannot start a line of its own, or a mail header. */
+export function formatHeadline(event: AlertEvent, wording: Wording): string {
+  const { type, level, cluster, title } = event;
+  const label = wording.format(sentence(`alerts/label.${type === "firing" ? level : type}`));
+  const line = cluster === "" ? `[${label}] ${title}` : `[${label}] ${cluster}: ${title}`;
+  return truncateBytes(line.replace(/[\s\p{Cc}]+/gu, " "), maxLineBytes);
+}
+
+/** Returns the events that people are told of, in order. */
+export function listAnnounced(events: readonly AlertEvent[]): readonly AlertEvent[] {
+  return events.filter(({ type }) => type !== "withdrawn");
+}
+
+/** Recovery notices first, then firing alerts by level, then the rest. */
+export function rankEvents(events: readonly AlertEvent[]): readonly AlertEvent[] {
+  const rank = ({ type, level }: AlertEvent): number => {
+    if (type === "recovery") return -1;
+    return type === "firing" ? alertLevels.indexOf(level) : alertLevels.length;
+  };
+  return events.toSorted((one, other) => rank(one) - rank(other));
+}
+
+/** Returns a message of at most `maxBytes` after `escape`. If not all events fit, the most severe are kept. */
+export function formatText(
+  events: readonly AlertEvent[],
+  wording: Wording,
+  maxBytes: number,
+  escape: (text: string) => string = (text) => text,
+): string {
+  const lines = new Map<AlertEvent, string>();
+  let freeBytes = maxBytes - omissionBytes;
+  for (const event of rankEvents(events)) {
+    const showsRemedy = events.length === 1 && event.type === "firing" && event.remedy !== "";
+    const remedy = showsRemedy ? `\n${truncateBytes(event.remedy.replace(/\s+/g, " "), maxLineBytes)}` : "";
+    const line = truncateBytes(escape(formatHeadline(event, wording) + remedy), maxBytes - omissionBytes - 1);
+    freeBytes -= Buffer.byteLength(line) + 1;
+    if (freeBytes < 0) break;
+    lines.set(event, line);
+  }
+  const count = events.length - lines.size;
+  const omission = count === 0 ? [] : [wording.format(sentence("alerts/more", { count }))];
+  return [...events.flatMap((event) => lines.get(event) ?? []), ...omission].join("\n");
+}
+
+export function truncateBytes(text: string, maxBytes: number): string {
+  const bytes = Buffer.from(text);
+  if (bytes.length <= maxBytes) return text;
+  const whole = bytes.toString("utf8", 0, maxBytes - Buffer.byteLength("…")).replace(/\uFFFD$/, "");
+  return `${whole}…`;
+}

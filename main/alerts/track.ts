@@ -1,0 +1,158 @@
+// Turns successive assessments into alerts that fire and resolve.
+import { alertLevels, type Channel } from "../../contract/alerts";
+import type { Assessment } from "../../contract/assessment";
+import { isSeenOnce, saidOf, worstFirst } from "../../contract/findings";
+import type { Finding, Subject } from "../../contract/health";
+import type { Cluster } from "../../contract/inventory";
+import type { Sentence } from "../../contract/sentence";
+import { enqueue } from "./queue";
+import { createEvent, type ActiveAlert, type Alert, type AlertEvent, type AlertState } from "./state";
+
+export interface Wording {
+  has(this: void, code: string): boolean;
+  format(message: Sentence): string;
+}
+
+export interface Poll {
+  readonly cluster: Cluster;
+  readonly assessment: Assessment;
+  readonly channels: readonly Channel[];
+  readonly isMuted: boolean;
+  readonly isQuiet: boolean;
+  readonly wording: Wording;
+}
+
+/** A critical finding was already confirmed by a second poll. Milder ones must outlast an election or a reconnect. */
+const confirmAfterMs = { critical: 0, degraded: 15_000, unknown: 30_000, watch: 60_000 } as const;
+const clearPollsToResolve = 2;
+
+export function coversCluster({ clusterIds, environments }: Channel, { clusterId, environment }: Cluster): boolean {
+  if (clusterIds.length > 0 && !clusterIds.includes(clusterId)) return false;
+  return environments.length === 0 || (environment !== undefined && environments.includes(environment));
+}
+
+/** Returns the state after one poll of a cluster. */
+export function trackPoll(state: AlertState, poll: Poll): AlertState {
+  const { cluster, assessment } = poll;
+  // A finding that was seen once is about to be confirmed or dismissed, and may be hiding the others.
+  if (assessment.staleAfterMs <= 0 || assessment.findings.some(isSeenOnce)) return state;
+  const confirmed = listConfirmed(poll);
+  const known = state.active.filter(({ clusterId }) => clusterId === cluster.clusterId);
+  const events: (readonly [channel: string, event: AlertEvent])[] = [];
+  const emit = (channels: readonly string[], alert: Alert, type: AlertEvent["type"]): void =>
+    void events.push(...channels.map((channel) => [channel, createEvent(alert, type, assessment.takenAt)] as const));
+  const unreachableNodes = listUnreachable(assessment);
+
+  const lasting = known.flatMap((alert): readonly ActiveAlert[] => {
+    if (confirmed.some(({ key }) => key === alert.key)) return [];
+    const successor = confirmed.find(({ code, subject }) => code === alert.code && subject === alert.subject);
+    // A finding that can no longer be checked has not become milder.
+    if (successor !== undefined && successor.level !== "unknown") {
+      emit(alert.channels, alert, "withdrawn");
+      return [];
+    }
+    const clearPolls = isGone(alert, assessment) ? alert.clearPolls + 1 : 0;
+    if (clearPolls < clearPollsToResolve) return [{ ...alert, clearPolls }];
+    emit(alert.channels, alert, "resolved");
+    return [];
+  });
+
+  const firing = confirmed.flatMap((found): readonly ActiveAlert[] => {
+    const before = known.find(({ key }) => key === found.key);
+    const due = poll.channels.filter(
+      (channel) => isDue(channel, found, poll) && !before?.channels.includes(channel.name),
+    );
+    const added = due.map(({ name }) => name);
+    emit(added, found, "firing");
+    const channels = [...(before?.channels ?? []), ...added];
+    return channels.length === 0 ? [] : [{ ...(before ?? found), channels, unreachableNodes, clearPolls: 0 }];
+  });
+
+  const others = state.active.filter((alert) => !known.includes(alert));
+  const active = [...others, ...lasting, ...firing].sort((one, other) => one.key.localeCompare(other.key));
+  return events.reduce((next, [channel, event]) => enqueue(next, channel, event), { ...state, active });
+}
+
+/** Withdraws the alerts of removed clusters, and forgets removed channels. */
+export function forgetRemoved(
+  state: AlertState,
+  clusterIds: ReadonlySet<string>,
+  channels: ReadonlySet<string>,
+  nowMs: number,
+): AlertState {
+  const active = state.active
+    .map((alert) => ({ ...alert, channels: alert.channels.filter((name) => channels.has(name)) }))
+    .filter((alert) => alert.channels.length > 0);
+  let next: AlertState = {
+    active: active.filter(({ clusterId }) => clusterIds.has(clusterId)),
+    queues: state.queues.filter(({ channel }) => channels.has(channel)),
+  };
+  for (const alert of active.filter(({ clusterId }) => !clusterIds.has(clusterId)))
+    for (const channel of alert.channels) next = enqueue(next, channel, createEvent(alert, "withdrawn", nowMs));
+  return next;
+}
+
+/** An alert that a mute or quiet hours hold back is sent when they end, if it still fires. */
+function isDue(channel: Channel, { level }: Alert, { cluster, isMuted, isQuiet }: Poll): boolean {
+  if (isMuted || (isQuiet && !channel.ignoresQuietHours)) return false;
+  return coversCluster(channel, cluster) && alertLevels.indexOf(level) <= alertLevels.indexOf(channel.minLevel);
+}
+
+function listConfirmed({ cluster, assessment, wording }: Poll): readonly Alert[] {
+  const roots = worstFirst(assessment.findings);
+  // A critical consequence of a milder cause must still reach a channel that takes only critical alerts.
+  const hasCriticalRoot = roots.some(({ level }) => level === "critical");
+  const critical = hasCriticalRoot ? [] : assessment.findings.filter(({ level }) => level === "critical");
+  const alerts = [...critical, ...roots].flatMap((finding): readonly Alert[] => {
+    if (assessment.takenAt - finding.firstSeenAt < confirmAfterMs[finding.level]) return [];
+    const subject = nameSubject(finding.subject);
+    // A primary's host without power shows only as a doubt, and must page like the outage that it probably is.
+    const level = finding.mayBeCritical === true ? "critical" : finding.level;
+    const remedy = saidOf(finding, wording.has, "remedy");
+    return [
+      {
+        key: JSON.stringify([cluster.clusterId, finding.code, subject, level]),
+        clusterId: cluster.clusterId,
+        cluster: cluster.name,
+        engine: cluster.engine,
+        environment: cluster.environment ?? null,
+        code: finding.code,
+        subject,
+        level,
+        title: wording.format(saidOf(finding, wording.has)),
+        remedy: wording.has(remedy.code) ? wording.format(remedy) : "",
+        startedAt: finding.firstSeenAt,
+      },
+    ];
+  });
+  return [...new Map(alerts.map((alert) => [alert.key, alert])).values()];
+}
+
+/** A finding is not gone merely because the hosts that showed it stopped answering, or were put into maintenance. */
+function isGone(alert: ActiveAlert, assessment: Assessment): boolean {
+  const isSame = ({ code, subject }: Finding): boolean => code === alert.code && nameSubject(subject) === alert.subject;
+  if (assessment.findings.some(isSame) || assessment.setAside.some(isSame)) return false;
+  const unreachable = listUnreachable(assessment);
+  if (unreachable.length === assessment.nodes.length) return false;
+  const member = assessment.members.find((one) => one.member === alert.subject);
+  if (member !== undefined) return !unreachable.includes(member.node) && member.role.state !== "missing";
+  if (assessment.nodes.some(({ node }) => node === alert.subject)) return !unreachable.includes(alert.subject);
+  return unreachable.every((node) => alert.unreachableNodes.includes(node));
+}
+
+function listUnreachable({ nodes }: Assessment): string[] {
+  return nodes.filter(({ reachability }) => reachability.state !== "reachable").map(({ node }) => node);
+}
+
+function nameSubject(subject: Subject): string {
+  switch (subject.kind) {
+    case "cluster":
+      return "";
+    case "node":
+      return subject.node;
+    case "member":
+      return subject.member;
+    case "object":
+      return `${subject.member}/${subject.object}`;
+  }
+}

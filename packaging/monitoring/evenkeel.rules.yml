@@ -1,0 +1,52 @@
+# Example Prometheus rules for the metrics of `evenkeel watch`. Adjust the thresholds to your clusters.
+groups:
+  - name: evenkeel
+    rules:
+      - alert: EvenkeelClusterCritical
+        expr: evenkeel_cluster_level{level="critical"} == 1 unless ignoring (level) evenkeel_cluster_muted == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.cluster }} is critical"
+      - alert: EvenkeelClusterUnhealthy
+        expr: evenkeel_cluster_level{level=~"degraded|unknown"} == 1 unless ignoring (level) evenkeel_cluster_muted == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.cluster }} is {{ $labels.level }}"
+      - alert: EvenkeelNoSuccessor
+        expr: evenkeel_member_replaceable == 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No server could take over from {{ $labels.member }} in {{ $labels.cluster }}"
+      - alert: EvenkeelReplicationLag
+        expr: evenkeel_member_lag_bytes > 256 * 1024 * 1024
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.member }} in {{ $labels.cluster }} lags by {{ $value | humanize1024 }}B"
+      # A text file outlives the process that wrote it, so this rule uses the timestamp and not the age.
+      - alert: EvenkeelPollsStopped
+        expr: time() - evenkeel_last_poll_timestamp_seconds > 900
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.cluster }} has not been polled for 15 minutes"
+      - alert: EvenkeelWatchDown
+        expr: up{job="evenkeel"} == 0 or absent(evenkeel_cluster_level)
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: evenkeel watch is not reporting
+      - alert: EvenkeelAlertChannelFailing
+        expr: evenkeel_alert_channel_failing == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Alerts are not reaching {{ $labels.channel }}"

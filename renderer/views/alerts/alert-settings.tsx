@@ -1,0 +1,115 @@
+import { Alert, Button, Group, Paper, Stack, Text, Title } from "@mantine/core";
+import { useEffect, useState, type ReactElement } from "react";
+import { channelDefaults, type Channel, type ChannelStatus } from "../../../contract/alerts";
+import type { Sentence } from "../../../contract/sentence";
+import { request } from "../../api";
+import { useWords } from "../../i18n/words";
+import { ask } from "../../state/store";
+import { ChannelForm } from "./channel-form";
+
+/** Another process may be the sender, so the page polls and does not rely on events. */
+const refreshEveryMs = 5_000;
+const shownDropCount = 3;
+
+export function AlertSettings(): ReactElement {
+  const { word } = useWords();
+  const [statuses, setStatuses] = useState<readonly ChannelStatus[] | null>(null);
+  const [edited, setEdited] = useState<{ readonly channel: Channel; readonly isNew: boolean } | null>(null);
+  const show = (next: readonly ChannelStatus[] | null): void => void (next !== null && setStatuses(next));
+  useEffect(() => {
+    const refresh = (): void => void ask(request("alerts:list", undefined)).then(show);
+    refresh();
+    const timer = setInterval(refresh, refreshEveryMs);
+    return () => clearInterval(timer);
+  }, []);
+  const add = (): void => setEdited({ channel: { ...channelDefaults, name: "", kind: "webhook" }, isNew: true });
+  return (
+    <Stack mt="xl" gap="xs">
+      <Title order={2} size="h3">
+        {word("alerts/title")}
+      </Title>
+      <Text size="sm">{word("alerts/help")}</Text>
+      {statuses?.length === 0 && <Text size="sm">{word("alerts/none")}</Text>}
+      {statuses?.map((status) => (
+        <ChannelCard
+          key={status.channel.name}
+          status={status}
+          onEdit={() => setEdited({ channel: status.channel, isNew: false })}
+          onRemove={() => void ask(request("alerts:remove", { name: status.channel.name })).then(show)}
+        />
+      ))}
+      <Group>
+        <Button variant="default" onClick={add}>
+          {word("alerts/add")}
+        </Button>
+      </Group>
+      {edited !== null && (
+        <ChannelForm
+          {...edited}
+          onClose={(saved) => {
+            show(saved);
+            setEdited(null);
+          }}
+        />
+      )}
+    </Stack>
+  );
+}
+
+interface ChannelCardProps {
+  readonly status: ChannelStatus;
+  readonly onEdit: () => void;
+  readonly onRemove: () => void;
+}
+
+function ChannelCard({ status, onEdit, onRemove }: ChannelCardProps): ReactElement {
+  const { word, said } = useWords();
+  const { channel, failure, queuedCount, lastDeliveredAt, dropped } = status;
+  const { name } = channel;
+  const [test, setTest] = useState<"sending" | { readonly problem: Sentence | null } | null>(null);
+  const [isRemoving, setIsRemoving] = useState(false);
+  const sendTest = (): void => {
+    setTest("sending");
+    void ask(request("alerts:test", { name })).then(setTest);
+  };
+  return (
+    <Paper withBorder p="sm" role="group" aria-label={name}>
+      <Stack gap="xs">
+        <Text fw={600} style={{ overflowWrap: "anywhere" }}>{`${name} · ${word(`alerts/kind.${channel.kind}`)}`}</Text>
+        <Text size="sm">
+          {lastDeliveredAt === null
+            ? word("alerts/status.unused")
+            : word("alerts/status.delivered", { at: lastDeliveredAt })}
+        </Text>
+        {failure !== null && (
+          <Alert color="red" title={word("alerts/status.failing", { name, count: queuedCount })}>
+            {said(failure.reason)}
+          </Alert>
+        )}
+        {dropped.slice(0, shownDropCount).map(({ reason, ...facts }) => (
+          <Text key={facts.at} size="sm">{`${word("alerts/status.dropped", facts)} ${said(reason)}`}</Text>
+        ))}
+        {test !== null && test !== "sending" && (
+          <Alert color={test.problem === null ? "teal" : "orange"}>
+            {test.problem === null ? word("alerts/test-delivered", { name }) : said(test.problem)}
+          </Alert>
+        )}
+        <Group gap="xs">
+          <Button variant="default" loading={test === "sending"} onClick={sendTest}>
+            {word("alerts/send-test")}
+          </Button>
+          <Button variant="default" onClick={onEdit}>
+            {word("alerts/edit")}
+          </Button>
+          <Button
+            variant="default"
+            onBlur={() => setIsRemoving(false)}
+            onClick={isRemoving ? onRemove : () => setIsRemoving(true)}
+          >
+            {word(isRemoving ? "alerts/remove-confirm" : "alerts/remove")}
+          </Button>
+        </Group>
+      </Stack>
+    </Paper>
+  );
+}

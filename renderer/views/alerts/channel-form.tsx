@@ -1,0 +1,178 @@
+import {
+  Alert,
+  Button,
+  Group,
+  Modal,
+  MultiSelect,
+  NativeSelect,
+  NumberInput,
+  Stack,
+  Switch,
+  Text,
+  TextInput,
+} from "@mantine/core";
+import { useState, type ReactElement } from "react";
+import {
+  alertLevels,
+  channelKinds,
+  channelNameSchema,
+  channelNeeds,
+  type Channel,
+  type ChannelKind,
+  type ChannelStatus,
+} from "../../../contract/alerts";
+import { environments } from "../../../contract/inventory";
+import type { Code, Sentence } from "../../../contract/sentence";
+import { request } from "../../api";
+import { useWords } from "../../i18n/words";
+import { useStore } from "../../state/store";
+
+interface ChannelFormProps {
+  readonly channel: Channel;
+  readonly isNew: boolean;
+  /** Null if nothing was saved. */
+  readonly onClose: (saved: readonly ChannelStatus[] | null) => void;
+}
+
+const urlLabels: Partial<Record<ChannelKind, Code>> = {
+  email: "alerts/field.url.email",
+  pagerduty: "alerts/field.url.pagerduty",
+};
+
+export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): ReactElement {
+  const { word, said } = useWords();
+  const fleet = useStore((state) => state.fleet);
+  const [draft, setDraft] = useState(channel);
+  const [recipients, setRecipients] = useState(channel.to.join(", "));
+  const [problem, setProblem] = useState<Sentence | null>(null);
+  const change = (changed: Partial<Channel>): void => setDraft({ ...draft, ...changed });
+  const isEmail = draft.kind === "email";
+  const needs = channelNeeds[draft.kind];
+  const isNameValid = channelNameSchema.safeParse(draft.name).success;
+  const save = async (): Promise<void> => {
+    // Fields that were filled in for another service are hidden now, and are not saved.
+    const saved = {
+      ...draft,
+      key: needs.key === "unused" ? "" : draft.key,
+      from: isEmail ? draft.from : "",
+      to: isEmail ? recipients.split(/[\s,;，；]+/).filter(Boolean) : [],
+    };
+    const reply = await request("alerts:save", { channel: saved, replace: !isNew });
+    if (reply.ok) onClose(reply.value);
+    else setProblem(reply.sentence);
+  };
+  const renderText = (field: "url" | "key" | "proxy" | "from", label: Code, isRequired: boolean): ReactElement => (
+    <TextInput
+      label={word(label)}
+      required={isRequired}
+      spellCheck={false}
+      value={draft[field]}
+      onChange={(event) => change({ [field]: event.currentTarget.value.trim() })}
+    />
+  );
+  return (
+    <Modal
+      opened
+      size="lg"
+      title={isNew ? word("alerts/add") : channel.name}
+      closeButtonProps={{ "aria-label": word("ui/close") }}
+      closeOnClickOutside={false}
+      onClose={() => onClose(null)}
+    >
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          void save();
+        }}
+      >
+        <Stack gap="xs">
+          <Group grow align="start">
+            <TextInput
+              label={word("alerts/field.name")}
+              required
+              data-autofocus
+              disabled={!isNew}
+              error={draft.name !== "" && !isNameValid && word("alerts/field.name-invalid")}
+              value={draft.name}
+              onChange={(event) => change({ name: event.currentTarget.value })}
+            />
+            <NativeSelect
+              label={word("alerts/field.kind")}
+              disabled={!isNew}
+              data={channelKinds.map((value) => ({ value, label: word(`alerts/kind.${value}`) }))}
+              value={draft.kind}
+              onChange={(event) => change({ kind: channelKinds[event.currentTarget.selectedIndex] ?? draft.kind })}
+            />
+          </Group>
+          <Text size="sm">{word("alerts/field.secret-help")}</Text>
+          {renderText("url", urlLabels[draft.kind] ?? "alerts/field.url", needs.url === "required")}
+          {needs.key !== "unused" &&
+            renderText(
+              "key",
+              draft.kind === "pagerduty" ? "alerts/field.key.pagerduty" : "alerts/field.key",
+              needs.key === "required",
+            )}
+          {isEmail && (
+            <Group grow>
+              {renderText("from", "alerts/field.from", true)}
+              <TextInput
+                label={word("alerts/field.to")}
+                required
+                value={recipients}
+                onChange={(event) => setRecipients(event.currentTarget.value)}
+              />
+            </Group>
+          )}
+          {renderText("proxy", "alerts/field.proxy", false)}
+          <Group grow align="start">
+            <MultiSelect
+              label={word("alerts/field.clusters")}
+              searchable
+              data={[...(fleet?.values() ?? [])].map(({ clusterId, name }) => ({ value: clusterId, label: name }))}
+              value={draft.clusterIds}
+              onChange={(clusterIds) => change({ clusterIds })}
+            />
+            <MultiSelect
+              label={word("alerts/field.environments")}
+              data={environments.map((value) => ({ value, label: word(`ui/environment.${value}`) }))}
+              value={draft.environments}
+              onChange={(chosen) => change({ environments: environments.filter((one) => chosen.includes(one)) })}
+            />
+          </Group>
+          <Group grow align="start">
+            <NativeSelect
+              label={word("alerts/field.minLevel")}
+              data={alertLevels.map((value) => ({ value, label: word(`ui/level.${value}`) }))}
+              value={draft.minLevel}
+              onChange={(event) =>
+                change({ minLevel: alertLevels[event.currentTarget.selectedIndex] ?? draft.minLevel })
+              }
+            />
+            <NumberInput
+              label={word("alerts/field.heartbeat")}
+              min={0}
+              max={10_080}
+              allowDecimal={false}
+              value={draft.heartbeatMinutes}
+              onChange={(value) => change({ heartbeatMinutes: Number(value) })}
+            />
+          </Group>
+          <Switch
+            label={word("alerts/field.ignoresQuietHours")}
+            checked={draft.ignoresQuietHours}
+            onChange={(event) => change({ ignoresQuietHours: event.currentTarget.checked })}
+          />
+          {problem !== null && <Alert color="orange">{said(problem)}</Alert>}
+          <Group justify="end">
+            <Button variant="default" onClick={() => onClose(null)}>
+              {word("alerts/cancel")}
+            </Button>
+            <Button type="submit" disabled={!isNameValid}>
+              {word("alerts/save")}
+            </Button>
+          </Group>
+        </Stack>
+      </form>
+    </Modal>
+  );
+}
