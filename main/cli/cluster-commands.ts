@@ -1,84 +1,193 @@
-import type { Gives, RequestName, Takes } from "../../contract/channels";
+import { automaticKinds, automaticModes } from "../../contract/automatic";
 import type { SettingValue } from "../../contract/inventory";
-import { sentence, type Sentence } from "../../contract/sentence";
+import { sentence } from "../../contract/sentence";
 import type { MemberSetting, SettingsChange } from "../../contract/settings";
+import { ask, chooseValue, clusterNamed, fail, UsageError } from "./context";
+import type { CoreCommand } from "./definition";
+import { toMessage } from "./output";
 
-/** What a verb that corrects a kept cluster needs: the core, which ends the command where it refuses, and who listens. */
-export interface ClusterCommand {
-  readonly clusterId: string;
-  ask<N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>>;
-  readonly out: (line: string) => void;
-  readonly tell: (one: Sentence) => string;
+/** Commands that show or change what is stored about clusters. None of them changes a server. */
+
+export const listCommand: CoreCommand = {
+  name: "list",
+  arguments: "",
+  options: ["damage-seen"],
+  examples: ["list", "list --json"],
+  access: "read",
+  run: async (context, _args, options) => {
+    if (options["damage-seen"])
+      for (const { damageId } of await ask(context, "damage:read", undefined))
+        await ask(context, "damage:acknowledge", { damageId });
+    const fleet = await ask(context, "fleet:read", undefined);
+    const clusters = fleet.map(({ clusterId, name, engine, environment, memberCount, nodes }) => {
+      return { clusterId, name, engine, environment, memberCount, hosts: nodes };
+    });
+    context.data({ clusters });
+    for (const { name, engine, memberCount } of fleet) context.parts.out(`${name}\t${engine}\t${memberCount}`);
+    return 0;
+  },
+};
+
+function splitAssignment(word: string): readonly [name: string, value: string] {
+  const [name = "", ...value] = word.split("=");
+  return [name, value.join("=")];
 }
 
-/** `[MEMBER] [name=value ...]`: sets what is given, for one member or all, and lists them; `found` names what goes back to what was found. */
-export async function settings(
-  { clusterId, ask, out, tell }: ClusterCommand,
-  words: readonly string[],
-  found: readonly string[],
-): Promise<number> {
-  const kept = await ask("settings:read", { clusterId });
-  const named = words.filter((word) => !word.includes("="));
-  const members = named.length > 0 ? named : kept.map(({ member }) => member);
-  const fields = new Map(kept.flatMap(({ settings: all }) => all.map((one) => [one.name, one])));
-  const change: SettingsChange = Object.fromEntries([
-    ...found.map((name) => [name, null] as const),
-    ...words
-      .filter((word) => word.includes("="))
-      .map((word): readonly [string, SettingValue] => {
-        const name = word.slice(0, word.indexOf("="));
-        return [name, valueOf(fields.get(name), word.slice(name.length + 1))];
-      }),
-  ]);
-  const isAsked = Object.keys(change).length > 0;
-  const now = isAsked ? await ask("settings:change", { clusterId, members, change }) : kept;
-  for (const { member, settings: all } of now.filter((one) => members.includes(one.member)))
-    for (const { name, value, found: before, isChanged } of all) {
-      const note = isChanged ? [tell(sentence("cli/setting-found", { found: String(before ?? "") }))] : [];
-      out([member, name, String(value ?? ""), ...note].join("\t"));
-    }
-  return 0;
-}
-
-/** As typed; what cannot be one is left as text, which the core refuses in its own words. */
-function valueOf(field: MemberSetting | undefined, text: string): SettingValue {
+/** Text that is not a value of the setting's kind stays text, and the core refuses it with the reason. */
+function parseSetting(field: MemberSetting | undefined, text: string): SettingValue {
   if (field?.kind === "number" && /^\d+$/.test(text)) return Number(text);
   return field?.kind === "flag" && /^(true|false)$/.test(text) ? text === "true" : text;
 }
 
-/** Lists what each service is known by, and accepts the shown certificates whose fingerprints are given. */
-export async function certificates(
-  { clusterId, ask, out, tell }: ClusterCommand,
-  name: string,
-  fingerprints: readonly string[],
-  reason: string,
-): Promise<number> {
-  const seen = await ask("certificates:read", { clusterId });
-  const accepted = seen.flatMap(({ node, service, target, known, presented }) =>
-    known !== null && presented !== null && fingerprints.includes(presented.fingerprint)
-      ? [{ node, service, target, oldFingerprint: known.fingerprint, newFingerprint: presented.fingerprint }]
-      : [],
-  );
-  const missing = fingerprints.find((one) => !accepted.some(({ newFingerprint }) => newFingerprint === one));
-  if (missing !== undefined) {
-    out(`EVENKEEL UNKNOWN - ${tell(sentence("cli/certificate-not-shown", { fingerprint: missing }))}`);
-    return 3;
-  }
-  const now =
-    accepted.length === 0 ? seen : await ask("certificates:accept", { clusterId, typed: name, reason, accepted });
-  for (const { member, service, target, known, presented, problem } of now) {
-    const place = [member, service, target].join("\t");
-    const shown = presented ?? known;
-    const isOther = known !== null && presented !== null && known.fingerprint !== presented.fingerprint;
-    const facts = {
-      fingerprint: shown?.fingerprint ?? "",
-      subject: shown?.subject ?? "",
-      until: shown?.validUntil ?? 0,
-    };
-    if (problem !== null) out([place, tell(problem)].join("\t"));
-    else out([place, tell(sentence(isOther ? "cli/certificate-other" : "cli/certificate", facts))].join("\t"));
-  }
-  return now.every(({ known, presented }) => presented !== null && known?.fingerprint === presented.fingerprint)
-    ? 0
-    : 1;
-}
+export const settingsCommand: CoreCommand = {
+  name: "settings",
+  arguments: "<cluster> [member] [name=value...]",
+  options: ["as-found"],
+  examples: ["settings orders", "settings orders db-1 tls=true", "settings orders --as-found port"],
+  access: "read",
+  run: async (context, [cluster = "", ...words], options) => {
+    const { parts, tell } = context;
+    const clusterId = await clusterNamed(context, cluster);
+    const stored = await ask(context, "settings:read", { clusterId });
+    const all = stored.map(({ member }) => member);
+    const named = words.filter((word) => !word.includes("="));
+    const members = named.length > 0 ? named : all;
+    const fields = new Map(stored.flatMap(({ settings }) => settings.map((one) => [one.name, one])));
+    const change: SettingsChange = Object.fromEntries([
+      ...(options["as-found"] ?? []).map((name) => [name, null] as const),
+      ...words
+        .filter((word) => word.includes("="))
+        .map(splitAssignment)
+        .map(([name, text]): readonly [string, SettingValue] => [name, parseSetting(fields.get(name), text)]),
+    ]);
+    const isChange = Object.keys(change).length > 0;
+    const now = isChange ? await ask(context, "settings:change", { clusterId, members, change }) : stored;
+    for (const member of named) chooseValue("MEMBER", member, all);
+    const rows = now
+      .filter(({ member }) => members.includes(member))
+      .flatMap(({ member, settings }) =>
+        settings.map(({ name, value, found, isChanged }) => ({ member, name, value, found, isChanged })),
+      );
+    context.data({ settings: rows });
+    for (const { member, name, value, found, isChanged } of rows) {
+      const note = isChanged ? [tell(sentence("cli/setting-found", { found: String(found ?? "") }))] : [];
+      parts.out([member, name, String(value ?? ""), ...note].join("\t"));
+    }
+    return 0;
+  },
+};
+
+export const automaticCommand: CoreCommand = {
+  name: "automatic",
+  arguments: "<cluster> [kind=mode...]",
+  options: [],
+  examples: ["automatic orders", "automatic orders start=on fail-over=dry-run"],
+  access: "read",
+  run: async (context, [cluster = "", ...words]) => {
+    // All are checked first, so that a mistake in the last one changes nothing.
+    const changes = words.map(splitAssignment).map(([kind, mode]) => ({
+      kind: chooseValue("KIND", kind, automaticKinds),
+      mode: chooseValue(kind, mode, [...automaticModes, "off"]),
+    }));
+    const clusterId = await clusterNamed(context, cluster);
+    for (const { kind, mode } of changes)
+      await ask(context, "automatic:allow", { clusterId, kind, mode: mode === "off" ? null : mode });
+    const { allowed } = await ask(context, "automatic:read", { clusterId });
+    const modes = automaticKinds.map((kind) => [kind, allowed[kind] ?? "off"] as const);
+    context.data({ automatic: Object.fromEntries(modes) });
+    for (const row of modes) context.parts.out(row.join("\t"));
+    return 0;
+  },
+};
+
+/** A server has no Settings page on which to leave read-only mode, which a damaged preferences file turns on. */
+export const preferencesCommand: CoreCommand = {
+  name: "preferences",
+  arguments: "[name=value...]",
+  options: [],
+  examples: ["preferences", "preferences read-only=off automatic=on"],
+  access: "read",
+  run: async (context, words) => {
+    let preferences = await ask(context, "preferences:read", undefined);
+    for (const [name, value] of words.map(splitAssignment)) {
+      const isReadOnly = chooseValue("NAME", name, ["read-only", "automatic"]) === "read-only";
+      const isOn = chooseValue(name, value, ["on", "off"]) === "on";
+      preferences = { ...preferences, ...(isReadOnly ? { readOnly: isOn } : { automaticOff: !isOn }) };
+    }
+    if (words.length > 0) await ask(context, "preferences:write", preferences);
+    const switches = { "read-only": preferences.readOnly, automatic: preferences.automaticOff !== true };
+    const rows = Object.entries(switches).map(([name, isOn]) => [name, isOn ? "on" : "off"] as const);
+    context.data({ preferences: Object.fromEntries(rows) });
+    for (const row of rows) context.parts.out(row.join("\t"));
+    return 0;
+  },
+};
+
+export const certificatesCommand: CoreCommand = {
+  name: "certificates",
+  arguments: "<cluster>",
+  options: ["accept-certificate", "reason"],
+  examples: ["certificates orders", "certificates orders --accept-certificate FINGERPRINT --reason renewed"],
+  access: "read",
+  run: async (context, [name = ""], { "accept-certificate": fingerprints = [], reason = "" }) => {
+    const { parts, tell } = context;
+    if (fingerprints.length > 0 && reason === "")
+      throw new UsageError([sentence("cli/option-needs", { name: "--accept-certificate", other: "--reason" })]);
+    const clusterId = await clusterNamed(context, name);
+    const seen = await ask(context, "certificates:read", { clusterId });
+    const accepted = seen.flatMap(({ node, service, target, known, presented }) =>
+      known !== null && presented !== null && fingerprints.includes(presented.fingerprint)
+        ? [{ node, service, target, oldFingerprint: known.fingerprint, newFingerprint: presented.fingerprint }]
+        : [],
+    );
+    const missing = fingerprints.find((one) => !accepted.some(({ newFingerprint }) => newFingerprint === one));
+    if (missing !== undefined) return fail(context, sentence("cli/certificate-not-shown", { fingerprint: missing }));
+    const now =
+      accepted.length === 0
+        ? seen
+        : await ask(context, "certificates:accept", { clusterId, typed: name, reason, accepted });
+    context.data({
+      certificates: now.map((one) => ({ ...one, problem: one.problem && toMessage(context, one.problem) })),
+    });
+    for (const { member, service, target, known, presented, problem } of now) {
+      const shown = presented ?? known;
+      const isOther = known !== null && presented !== null && known.fingerprint !== presented.fingerprint;
+      const facts = {
+        fingerprint: shown?.fingerprint ?? "",
+        subject: shown?.subject ?? "",
+        until: shown?.validUntil ?? 0,
+      };
+      const text = tell(problem ?? sentence(isOther ? "cli/certificate-other" : "cli/certificate", facts));
+      parts.out([member, service, target, text].join("\t"));
+    }
+    return now.every(({ known, presented }) => presented !== null && known?.fingerprint === presented.fingerprint)
+      ? 0
+      : 1;
+  },
+};
+
+export const renameCommand: CoreCommand = {
+  name: "rename",
+  arguments: "<cluster> <name>",
+  options: [],
+  examples: ["rename orders orders-eu"],
+  access: "read",
+  run: async (context, [before = "", name = ""]) => {
+    await ask(context, "cluster:rename", { clusterId: await clusterNamed(context, before), name });
+    context.parts.out(context.tell(sentence("cli/renamed", { before, name })));
+    return 0;
+  },
+};
+
+export const removeCommand: CoreCommand = {
+  name: "remove",
+  arguments: "<cluster>",
+  options: [],
+  examples: ["remove orders"],
+  access: "read",
+  run: async (context, [name = ""]) => {
+    await ask(context, "cluster:forget", { clusterId: await clusterNamed(context, name) });
+    context.parts.out(context.tell(sentence("cli/removed", { name })));
+    return 0;
+  },
+};

@@ -1,10 +1,21 @@
-/** Everything the command line can do; the app's own program tells by them that it is not to open a window. */
+/** The first word of every command. The app's program imports this, and not the commands, to decide whether to open a window. */
 export const commands: readonly string[] = [
-  ...["add", "discover", "doctor", "login", "check", "may-stop", "maintenance", "report", "list", "import"],
-  ...["settings", "automatic", "certificates", "rename", "remove", "watch", "verify-audit", "help"],
+  ...["status", "check", "report", "watch", "doctor", "actions", "recover", "failover", "switchover", "runs"],
+  ...["may-stop", "maintenance", "automatic", "add", "discover", "list", "import", "login", "settings", "certificates"],
+  ...["rename", "remove", "preferences", "verify-audit", "completion", "help"],
 ];
 
-const options = ["--help", "-h", "--version", "--language", "--data", "--ssh-config"];
+const options = [
+  "--help",
+  "-h",
+  "--version",
+  "--language",
+  "--data",
+  "--ssh-config",
+  "--accept-host-key",
+  "--json",
+  "--no-color",
+];
 const isOption = (one: string): boolean => options.includes(one.split("=")[0] ?? "");
 
 /**

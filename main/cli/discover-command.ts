@@ -1,31 +1,31 @@
 import { randomUUID } from "node:crypto";
 import type { AddressHosts, Discovery, DiscoveryProgress, MemberChange, ServiceAccess } from "../../contract/inventory";
 import { sentence } from "../../contract/sentence";
-import { ask, clusterNamed, notUnderstood, Stop, type Context } from "./context";
+import { ask, clusterNamed, fail, type Context } from "./context";
+import type { CoreCommand, Options } from "./definition";
+import { toMessage } from "./output";
 
-export interface DiscoverOptions {
-  /** SSH hosts of servers to add. */
-  readonly add: readonly string[];
-  readonly remove: readonly string[];
-  /** `ADDRESS=HOST` */
-  readonly hostFor: readonly string[];
-  /** The SSH user for the added hosts. */
-  readonly user: string | undefined;
-  readonly service: ServiceAccess;
-  readonly isDryRun: boolean;
+export const discoverCommand: CoreCommand = {
+  name: "discover",
+  arguments: "<cluster>",
+  options: ["add", "remove", "user", "host-for", "service-user", "client-cert", "client-key", "dry-run"],
+  examples: ["discover orders --dry-run", "discover orders --add db-4 --remove db-1"],
+  access: "read",
+  run: (context, [name = ""], options) => discoverAgain(context, name, options),
+};
+
+export function toServiceAccess(options: Options): ServiceAccess {
+  const { "service-user": user = "", "client-cert": certFile = "", "client-key": keyFile = "" } = options;
+  return { user, certFile, keyFile };
 }
 
-/** `evenkeel discover CLUSTER`. Exits with 1 if the discovery was incomplete, and with 3 if it found no member. */
-export async function discoverAgain(
-  context: Context,
-  name: string | undefined,
-  options: DiscoverOptions,
-): Promise<number> {
+/** Exits with 1 if the discovery was incomplete, and with 3 if it found no member. */
+async function discoverAgain(context: Context, name: string, options: Options): Promise<number> {
   const { parts, tell } = context;
-  if (name === undefined) return notUnderstood(parts, tell);
-  const { add, remove, user, service } = options;
+  const { add = [], remove = [], user, "dry-run": isDryRun = false } = options;
+  const service = toServiceAccess(options);
   const discoveryId = randomUUID();
-  const addressHosts = parseHostFor(context, options.hostFor);
+  const addressHosts = parseHostFor(context, options["host-for"] ?? []);
   printHostsTried(context, discoveryId);
   const found = await ask(context, "discovery:again", {
     discoveryId,
@@ -36,9 +36,11 @@ export async function discoverAgain(
   });
   printProblems(context, found);
   const hasChanges = remove.length > 0 || found.changes.some(({ kind }) => kind === "added" || kind === "updated");
-  if (!options.isDryRun) await ask(context, "discovery:apply", { discoveryId, remove: [...remove] });
+  if (!isDryRun) await ask(context, "discovery:apply", { discoveryId, remove: [...remove] });
+  const problems = found.problems.map((one) => toMessage(context, one));
+  context.data({ changes: found.changes, removed: remove, problems, isApplied: !isDryRun });
   for (const change of found.changes) printChange(context, change, remove.includes(change.member));
-  const outcome = options.isDryRun ? "discover/dry-run" : hasChanges ? "discover/saved" : "discover/up-to-date";
+  const outcome = isDryRun ? "discover/dry-run" : hasChanges ? "discover/saved" : "discover/up-to-date";
   parts.out(tell(sentence(outcome, { name })));
   if (found.changes.every(({ kind }) => kind === "not-found")) return 3;
   const isMissing = found.changes.some(({ kind, member }) => kind === "not-found" && !remove.includes(member));
@@ -51,12 +53,11 @@ function printChange({ parts, tell }: Context, { member, kind, settings }: Membe
 }
 
 /** Parses the values of `--host-for`. Throws Stop for one that is malformed. */
-export function parseHostFor({ parts, tell }: Context, values: readonly string[]): AddressHosts {
+export function parseHostFor(context: Context, values: readonly string[]): AddressHosts {
   const pairs = values.map((value) => {
     const [, address, host] = /^([^=\s]+)=([^=\s]+)$/.exec(value) ?? [];
     if (address !== undefined && host !== undefined) return [address, host] as const;
-    parts.out(`EVENKEEL UNKNOWN - ${tell(sentence("discover/host-for-invalid", { value }))}`);
-    throw new Stop();
+    return fail(context, sentence("discover/host-for-invalid", { value }));
   });
   return Object.fromEntries(pairs);
 }

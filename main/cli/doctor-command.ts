@@ -1,15 +1,38 @@
 import { countByStatus, groupBlockers, listWorkingTargets, type PreflightRecovery } from "../../contract/preflight";
 import { sentence } from "../../contract/sentence";
-import { ask, clusterNamed, notUnderstood, type Context } from "./context";
+import { ask, clusterNamed, type Context } from "./context";
+import type { CoreCommand } from "./definition";
+import { toMessage } from "./output";
 
-/** `evenkeel doctor CLUSTER`. Exits with 0 if nothing is missing, 1 if something is, and 3 if nothing could be checked. */
-export async function doctor(context: Context, name: string | undefined): Promise<number> {
+export const doctorCommand: CoreCommand = {
+  name: "doctor",
+  arguments: "<cluster>",
+  options: [],
+  examples: ["doctor orders"],
+  access: "read",
+  asksForSecrets: true,
+  run: (context, [name = ""]) => doctor(context, name),
+};
+
+/** Exits with 0 if nothing is missing, 1 if something is, and 3 if nothing could be checked. */
+async function doctor(context: Context, name: string): Promise<number> {
   const { parts, tell } = context;
-  if (name === undefined) return notUnderstood(parts, tell);
   const preflight = await ask(context, "preflight:run", { clusterId: await clusterNamed(context, name) });
   const counts = countByStatus(preflight);
   const code = counts.blocked + preflight.problems.length > 0 ? 1 : counts.wouldWork === 0 ? 3 : 0;
   const status = { 0: "OK", 1: "WARNING", 3: "UNKNOWN" }[code];
+  context.data({
+    status,
+    cluster: preflight.name,
+    problems: preflight.problems.map((one) => toMessage(context, one)),
+    recoveries: preflight.recoveries.map((recovery) => ({
+      action: recovery.action,
+      status: recovery.status,
+      targets: listWorkingTargets(recovery),
+      blockers: groupBlockers(recovery).map(({ blocker, targets }) => ({ ...toMessage(context, blocker), targets })),
+      reasons: recovery.reasons.map((one) => toMessage(context, one)),
+    })),
+  });
   parts.out(
     `EVENKEEL ${status} - ${tell(sentence("discover/preflight.summary", { name: preflight.name, ...counts }))}`,
   );

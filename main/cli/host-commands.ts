@@ -1,135 +1,141 @@
 import { randomUUID } from "node:crypto";
-import { importFormatSchema } from "../../contract/hosts";
-import {
-  loginSchema,
-  type Login,
-  type LoginChange,
-  type ServiceAccess,
-  type Transport,
-} from "../../contract/inventory";
+import { resolve } from "node:path";
+import { importFormatSchema, type ImportProblem } from "../../contract/hosts";
+import { loginSchema, type Login, type LoginChange, type Transport } from "../../contract/inventory";
 import { sentence } from "../../contract/sentence";
 import { visible } from "../../contract/visible";
-import { ask, clusterNamed, notUnderstood, Stop, type Context } from "./context";
+import { ask, chooseValue, clusterNamed, fail, Stop, type Context } from "./context";
+import type { CoreCommand } from "./definition";
 import { differenceLines } from "./difference-lines";
-import { parseHostFor, printHostsTried, printProblems } from "./discover-command";
+import { parseHostFor, printHostsTried, printProblems, toServiceAccess } from "./discover-command";
 import { printPreflightSummary } from "./doctor-command";
+import { toMessage } from "./output";
 
 /** As they are typed. */
 const transports: Readonly<Record<string, Transport>> = { auto: "auto", builtin: "built-in", system: "system" };
 
-export async function add(
-  context: Context,
-  host: string | undefined,
-  name: string | undefined,
-  transportName: string,
-  service: ServiceAccess,
-  given: { readonly user?: string; readonly port?: string; readonly "host-for"?: readonly string[] },
-): Promise<number> {
-  const { parts, tell } = context;
-  if (host === undefined) return notUnderstood(context.parts, context.tell);
-  const transport = transportNamed(context, transportName);
-  const { user, port } = given;
-  if (port && !isPort(port)) {
-    parts.err(tell(sentence("cli/port-unknown", { port })));
-    return 3;
-  }
-  const login: Login = {
-    host,
-    ...(user && { user }),
-    ...(port && { port: Number(port) }),
-    ...(transport !== "auto" && { transport }),
-  };
-  const addressHosts = parseHostFor(context, given["host-for"] ?? []);
-  const discoveryId = randomUUID();
-  printHostsTried(context, discoveryId);
-  const found = await ask(context, "discovery:start", { discoveryId, login, service, addressHosts });
-  printProblems(context, found);
-  if (found.clusters.length === 0) {
-    // Where something was found and could not be read, what is missing is the answer.
-    const why = found.problems[0] ?? sentence("discover/nothing", { node: host });
-    parts.out(`EVENKEEL UNKNOWN - ${tell(why)}`);
-    return 3;
-  }
-  for (const [index, cluster] of found.clusters.entries()) {
-    const kept = name === undefined ? cluster.suggestedName : index === 0 ? name : `${name}-${index + 1}`;
-    const { clusterId } = await ask(context, "discovery:keep", { name: kept, cluster });
-    parts.out(
-      tell(sentence("cli/added", { name: kept, members: cluster.members.map(({ member }) => member).join(", ") })),
-    );
-    await printPreflightSummary(context, clusterId);
-  }
-  if (found.problems.length === 0) return 0;
-  parts.out(tell(sentence("cli/added-in-part", { count: found.problems.length })));
-  return 1;
-}
+export const addCommand: CoreCommand = {
+  name: "add",
+  arguments: "<host>",
+  options: ["name", "user", "port", "transport", "host-for", "service-user", "client-cert", "client-key"],
+  examples: ["add db-1 --name orders", "add 192.0.2.11 --user ops --port 2222 --accept-host-key SHA256:FINGERPRINT"],
+  access: "read",
+  createsDirectory: true,
+  run: async (context, [host = ""], options) => {
+    const { parts, tell } = context;
+    const { name, user, port } = options;
+    const transport = transportNamed(context, options.transport ?? "auto");
+    const login: Login = {
+      host,
+      ...(user && { user }),
+      ...(port && { port: parsePort(context, port) }),
+      ...(transport !== "auto" && { transport }),
+    };
+    const addressHosts = parseHostFor(context, options["host-for"] ?? []);
+    const discoveryId = randomUUID();
+    printHostsTried(context, discoveryId);
+    const service = toServiceAccess(options);
+    const found = await ask(context, "discovery:start", { discoveryId, login, service, addressHosts });
+    printProblems(context, found);
+    // If something was found and could not be read, that is the reason.
+    if (found.clusters.length === 0)
+      return fail(context, found.problems[0] ?? sentence("discover/nothing", { node: host }));
+    const added: object[] = [];
+    for (const [index, cluster] of found.clusters.entries()) {
+      const kept = name === undefined ? cluster.suggestedName : index === 0 ? name : `${name}-${index + 1}`;
+      const { clusterId } = await ask(context, "discovery:keep", { name: kept, cluster });
+      const members = cluster.members.map(({ member }) => member);
+      added.push({ clusterId, name: kept, engine: cluster.engine, members });
+      parts.out(tell(sentence("cli/added", { name: kept, members: members.join(", ") })));
+      await printPreflightSummary(context, clusterId);
+    }
+    context.data({ clusters: added, problems: found.problems.map((one) => toMessage(context, one)) });
+    if (found.problems.length === 0) return 0;
+    parts.out(tell(sentence("cli/added-in-part", { count: found.problems.length })));
+    return 1;
+  },
+};
 
 function transportNamed({ parts, tell }: Context, name: string): Transport {
-  const transport = transports[name];
+  const transport = Object.hasOwn(transports, name) ? transports[name] : undefined;
   if (transport !== undefined) return transport;
   parts.err(tell(sentence("cli/transport-unknown", { transport: name })));
   throw new Stop();
 }
 
-/** Sets what is given of one host's login, or of all; an empty value goes back to ssh_config. Then, or where nothing is given, they are listed. */
-export async function logins(
-  context: Context,
-  name: string | undefined,
-  host: string | null,
-  given: { readonly user?: string; readonly port?: string; readonly transport?: string },
-): Promise<number> {
-  const { parts, tell } = context;
-  if (name === undefined) return notUnderstood(context.parts, context.tell);
-  const clusterId = await clusterNamed(context, name);
-  const { user, port } = given;
-  if (port !== undefined && port !== "" && !isPort(port)) {
-    parts.err(tell(sentence("cli/port-unknown", { port })));
-    return 3;
-  }
-  const change: LoginChange = {
-    ...(user !== undefined && { user: user === "" ? null : user }),
-    ...(port !== undefined && { port: port === "" ? null : Number(port) }),
-    ...(given.transport !== undefined && { transport: transportNamed(context, given.transport) }),
-  };
-  const kept = await ask(context, "logins:read", { clusterId });
-  const nodes = host === null ? kept.map(({ node }) => node) : [host];
-  const isAsked = Object.keys(change).length > 0;
-  const now = isAsked ? await ask(context, "logins:change", { clusterId, nodes, change }) : kept;
-  const shown = (value: string | number | undefined): string => visible(String(value ?? "-"));
-  for (const { node, login } of now) {
-    const { transport = "auto" } = login;
-    const typed = Object.keys(transports).find((one) => transports[one] === transport);
-    parts.out([shown(node), shown(login.host), shown(login.user), shown(login.port), shown(typed)].join("\t"));
-  }
-  return 0;
+function parsePort({ parts, tell }: Context, port: string): number {
+  if (/^\d+$/.test(port) && loginSchema.shape.port.safeParse(Number(port)).success) return Number(port);
+  parts.err(tell(sentence("cli/port-unknown", { port })));
+  throw new Stop();
 }
 
-function isPort(typed: string): boolean {
-  return /^\d+$/.test(typed) && loginSchema.shape.port.safeParse(Number(typed)).success;
-}
+/** Changes the login of one host or of all, and lists them. An empty value goes back to ssh_config. */
+export const loginCommand: CoreCommand = {
+  name: "login",
+  arguments: "<cluster> [host]",
+  options: ["user", "port", "transport"],
+  examples: ["login orders", "login orders db-2 --user ops --port 2222"],
+  access: "read",
+  run: async (context, [name = "", host], { user, port, transport }) => {
+    const clusterId = await clusterNamed(context, name);
+    const change: LoginChange = {
+      ...(user !== undefined && { user: user === "" ? null : user }),
+      ...(port !== undefined && { port: port === "" ? null : parsePort(context, port) }),
+      ...(transport !== undefined && { transport: transportNamed(context, transport) }),
+    };
+    const stored = await ask(context, "logins:read", { clusterId });
+    const nodes = host === undefined ? stored.map(({ node }) => node) : [host];
+    const isChange = Object.keys(change).length > 0;
+    const now = isChange ? await ask(context, "logins:change", { clusterId, nodes, change }) : stored;
+    const logins = now.map(({ node, login }) => ({
+      node,
+      host: login.host,
+      user: login.user ?? null,
+      port: login.port ?? null,
+      transport: Object.keys(transports).find((one) => transports[one] === (login.transport ?? "auto")),
+    }));
+    context.data({ logins });
+    for (const row of logins)
+      context.parts.out(
+        Object.values(row)
+          .map((value) => visible(String(value ?? "-")))
+          .join("\t"),
+      );
+    return 0;
+  },
+};
 
-/** As diff ends: 0 nothing is left to do, 1 something is, 3 the file was not read. */
-export async function importHosts(
-  context: Context,
-  path: string | undefined,
-  as: string | null,
-  isAccepted: boolean,
-): Promise<number> {
-  const { parts, tell } = context;
-  const format = importFormatSchema.nullable().safeParse(as);
-  if (path === undefined || !format.success) return notUnderstood(context.parts, context.tell);
-  const preview = await ask(context, "hosts:preview-import", { format: format.data });
-  if (preview === null) return notUnderstood(context.parts, context.tell);
-  const { added, changed, gone, unreadable, unchangedCount } = preview;
-  for (const line of differenceLines(preview, tell)) parts.out(line);
-  const removed = gone.filter(({ kept }) => kept === null).length;
-  const changes = added.length + changed.length + removed;
-  if (unreadable.length > 0 && changes + unchangedCount === 0) return 3;
-  if (changes === 0) return unreadable.length > 0 ? 1 : 0;
-  if (!isAccepted) {
-    parts.out(tell(sentence("cli/import-waits")));
-    return 1;
-  }
-  const { importId } = preview;
-  parts.out(tell(sentence("cli/imported", { ...(await ask(context, "hosts:accept-import", { importId })) })));
-  return unreadable.length > 0 ? 1 : 0;
-}
+/** Exits as diff does: 0 if nothing is left to do, 1 if something is; 3 if the file was not read. */
+export const importCommand: CoreCommand = {
+  name: "import",
+  arguments: "<file>",
+  options: ["as", "accept"],
+  examples: ["import hosts.ini", "import hosts.txt --as csv --accept"],
+  access: "read",
+  createsDirectory: true,
+  run: async (context, [path = ""], options) => {
+    const { parts, tell } = context;
+    const format = options.as === undefined ? null : chooseValue("--as", options.as, importFormatSchema.options);
+    context.files.openPath = resolve(path);
+    const preview =
+      (await ask(context, "hosts:preview-import", { format })) ?? fail(context, sentence("cli/no-file", { path }));
+    const { added, changed, gone, unreadable, notTaken, unchangedCount, importId } = preview;
+    for (const line of differenceLines(preview, tell)) parts.out(line);
+    const removed = gone.filter(({ kept }) => kept === null).map(({ host }) => host.name);
+    const changeCount = added.length + changed.length + removed.length;
+    const isApplied = changeCount > 0 && options.accept === true;
+    if (isApplied)
+      parts.out(tell(sentence("cli/imported", { ...(await ask(context, "hosts:accept-import", { importId })) })));
+    else if (changeCount > 0) parts.out(tell(sentence("cli/import-waits")));
+    const describe = ({ file, line, what }: ImportProblem): object => ({ file, line, ...toMessage(context, what) });
+    context.data({
+      ...{ format: preview.format, isApplied, removed, unchangedCount },
+      added: added.map(({ name, login }) => ({ name, login })),
+      changed: changed.map(({ host, changes }) => ({ name: host.name, changes })),
+      unreadable: unreadable.map(describe),
+      ignored: notTaken.map(describe),
+    });
+    if (unreadable.length > 0) return changeCount + unchangedCount === 0 ? 3 : 1;
+    return changeCount > 0 && !isApplied ? 1 : 0;
+  },
+};

@@ -1,29 +1,79 @@
-import type { Question } from "../../contract/inventory";
-import { sentence } from "../../contract/sentence";
+import type { Answer, Question } from "../../contract/inventory";
+import { sentence, type Sentence } from "../../contract/sentence";
 import { namesOf } from "../core/kept-secrets";
 import type { Core } from "../core/port";
-import type { CommandParts, Context } from "./context";
+import type { Input, Output } from "./context";
+import { toOneLine } from "./output";
 
-/** Nobody is there to be asked: a host key passes only when its fingerprint was given, everything else is refused with what to do. */
-export async function answerQuestion(
+/**
+ * Answers the core's questions one at a time. A host key is accepted only if its fingerprint was given. A secret is asked for if `mayAsk`
+ * and there is a terminal. Everything else is refused with what to do.
+ */
+export function createAnswerer(
   core: Core,
-  question: Question,
-  accepted: readonly string[],
-  parts: CommandParts,
-  tell: Context["tell"],
-): Promise<void> {
-  const { questionId } = question;
-  if (question.kind === "host-key-unknown" && accepted.includes(question.fingerprint)) {
-    await core.handle("question:answer", { questionId, answer: { kind: "accept" } });
-    return;
+  output: Output,
+  acceptedHostKeys: readonly string[],
+  mayAsk: boolean,
+): (question: Question) => void {
+  const { parts, tell } = output;
+  const input = mayAsk && parts.input?.isTerminal === true ? parts.input : null;
+  const open = new Map<string, AbortController>();
+  core.onEvent((name, payload) => {
+    if (name === "question:settled") open.get((payload as Pick<Question, "questionId">).questionId)?.abort();
+  });
+
+  async function findAnswer(question: Question, signal: AbortSignal): Promise<Answer> {
+    if (question.kind === "host-key-unknown") {
+      if (acceptedHostKeys.includes(question.fingerprint)) return { kind: "accept" };
+    } else if (input !== null) return askOperator(input, output, question, signal);
+    const facts = {
+      node: question.node,
+      ...("fingerprint" in question && { fingerprint: question.fingerprint }),
+      ...("user" in question && { user: question.user }),
+    };
+    parts.err(tell(sentence(`cli/asked.${question.kind}`, facts)));
+    if (await isKept(core, question)) parts.err(tell(sentence("cli/kept-by-the-app")));
+    return { kind: "refuse" };
   }
-  const facts =
-    question.kind === "host-key-unknown"
-      ? { node: question.node, fingerprint: question.fingerprint }
-      : { node: question.node };
-  parts.err(tell(sentence(`cli/asked.${question.kind}`, facts)));
-  if (await isKept(core, question)) parts.err(tell(sentence("cli/kept-by-the-app")));
-  await core.handle("question:answer", { questionId, answer: { kind: "refuse" } });
+
+  let queue = Promise.resolve();
+  return (question) => {
+    const { questionId } = question;
+    const withdrawn = new AbortController();
+    open.set(questionId, withdrawn);
+    queue = queue.then(async () => {
+      if (!withdrawn.signal.aborted)
+        await core.handle("question:answer", { questionId, answer: await findAnswer(question, withdrawn.signal) });
+      open.delete(questionId);
+    });
+  };
+}
+
+type SecretQuestion = Exclude<Question, { kind: "host-key-unknown" }>;
+
+async function askOperator(
+  input: Input,
+  { tell }: Output,
+  question: SecretQuestion,
+  signal: AbortSignal,
+): Promise<Answer> {
+  if (question.kind !== "prompts") {
+    const secret = await input.read(toOneLine(`${tell(describePrompt(question))} `), { isSecret: true, signal });
+    return secret === null ? { kind: "refuse" } : { kind: "secret", secret, keep: false };
+  }
+  const replies: string[] = [];
+  for (const { text, echo } of question.prompts) {
+    const reply = await input.read(toOneLine(`(${question.node}) ${text}`), { isSecret: !echo, signal });
+    if (reply === null) return { kind: "refuse" };
+    replies.push(reply);
+  }
+  return { kind: "replies", replies };
+}
+
+function describePrompt(question: Exclude<SecretQuestion, { kind: "prompts" }>): Sentence {
+  return question.kind === "passphrase"
+    ? sentence("cli/prompt.passphrase", { file: question.identityFile })
+    : sentence(`cli/prompt.${question.kind}`, { user: question.user, node: question.node });
 }
 
 /** The app keeps it, and only the app's desktop can open it. */

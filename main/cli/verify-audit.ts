@@ -1,45 +1,48 @@
-import { existsSync, statSync } from "node:fs";
-import { sentence, type Sentence } from "../../contract/sentence";
+import { statSync } from "node:fs";
+import { sentence } from "../../contract/sentence";
 import { currentFormat } from "../files/format-version";
 import { verifyJournal } from "../recovery/journal-parts";
 import { readLogFormat } from "../store/newer-data";
 import { NewerFormatError } from "../store/store-error";
-import type { CommandParts } from "./context";
+import { fail } from "./context";
+import type { PlainCommand } from "./definition";
 
-/** A chain kept in one place cannot show that its end was cut off; a head that was kept elsewhere, as in a report, can. */
-export function verifyAudit(
-  path: string,
-  kept: string | null,
-  parts: CommandParts,
-  tell: (one: Sentence) => string,
-): number {
-  if (!existsSync(path)) {
-    parts.err(tell(sentence("cli/no-file", { path })));
-    return 3;
-  }
-  const format = statSync(path).isFile() ? readLogFormat(path) : 0;
-  if (format > currentFormat) {
-    parts.out(`EVENKEEL UNKNOWN - ${tell(new NewerFormatError(path, format, currentFormat).sentence)}`);
-    return 3;
-  }
-  const verified = verifyJournal(path, kept);
-  if (verified.kind !== "whole") {
-    const { kind, path: part } = verified;
-    const isGap = kind === "gap";
+/** A chain alone cannot show that its end was cut off. A head that was kept elsewhere, as in a report, can. */
+export const verifyAuditCommand: PlainCommand = {
+  name: "verify-audit",
+  arguments: "<file>",
+  options: ["head"],
+  examples: ["verify-audit ~/.config/Evenkeel/journal.log"],
+  access: "none",
+  run: (output, [path = ""], { head: kept = null }) => {
+    const { parts, tell, data } = output;
+    const stat = statSync(path, { throwIfNoEntry: false });
+    if (stat === undefined || !stat.isFile()) {
+      parts.err(tell(sentence(stat === undefined ? "cli/no-file" : "cli/not-a-file", { path })));
+      return 3;
+    }
+    const format = readLogFormat(path);
+    if (format > currentFormat) return fail(output, new NewerFormatError(path, format, currentFormat).sentence);
+    const verified = verifyJournal(path, kept);
+    if (verified.kind !== "whole") {
+      const line = verified.kind === "gap" ? null : verified.line;
+      data({ result: verified.kind, path: verified.path, line });
+      const facts = { path: verified.path };
+      parts.out(
+        tell(line === null ? sentence("cli/audit-gap", facts) : sentence("cli/audit-damaged", { ...facts, line })),
+      );
+      return 2;
+    }
+    const { lineCount, head, holdsKept } = verified;
+    const isCut = kept !== null && !holdsKept;
+    data({ result: isCut ? "cut" : "whole", path, lineCount, head });
     parts.out(
       tell(
-        isGap
-          ? sentence("cli/audit-gap", { path: part })
-          : sentence("cli/audit-damaged", { path: part, line: verified.line }),
+        isCut
+          ? sentence("cli/audit-cut", { path, lineCount, kept })
+          : sentence("cli/audit-whole", { path, lineCount, head }),
       ),
     );
-    return 2;
-  }
-  const { lineCount, head, holdsKept } = verified;
-  if (kept !== null && !holdsKept) {
-    parts.out(tell(sentence("cli/audit-cut", { path, lineCount, kept })));
-    return 2;
-  }
-  parts.out(tell(sentence("cli/audit-whole", { path, lineCount, head })));
-  return 0;
-}
+    return isCut ? 2 : 0;
+  },
+};

@@ -29,6 +29,7 @@ import { createByItself } from "./by-itself";
 import { catalogues } from "./catalogue";
 import { createCertificateDesk } from "./certificates";
 import { clusterAt } from "./cluster-desk";
+import { serveControl } from "./control-server";
 import { followLinks, hastenOn } from "./follow-links";
 import { createHandlers } from "./handlers";
 import { createHostKeyDesk } from "./host-keys";
@@ -72,7 +73,7 @@ const howEndedLimits = {
 };
 
 /** Builds the parts in order; the only place where instances are made. Throws where its directory cannot be used. */
-export function createCore(parts: CoreParts): Core {
+export function createCore(parts: CoreParts): Core & { readonly resumed: Promise<void> } {
   const clock = systemClock;
   const listeners = new Set<CoreListener>();
   const announce = <N extends EventName>(name: N, payload: EventPayload<N>): void =>
@@ -258,7 +259,7 @@ export function createCore(parts: CoreParts): Core {
       byItself.told(run);
     },
     lookEveryMs,
-    barred: recovery.barred,
+    barred: parts.plansOnly === true ? null : recovery.barred,
     isAlone: recovery.isAlone,
   });
   if (parts.watch) access.onChange(followLinks({ fleet: () => rows.values(), monitor, runner }));
@@ -333,9 +334,10 @@ export function createCore(parts: CoreParts): Core {
     announce,
   });
   for (const cluster of inventory.read()) handlers.begin(cluster);
-  void runner.takeUpLeft();
+  // Settles when what an interrupted run left between two steps has been rolled back.
+  const resumed = runner.takeUpLeft();
 
-  return {
+  const core: Core = {
     power: (state) => {
       if (state === "suspended") return trust.suspended();
       // What slept with the desktop looks open and may be dead: a reading over it would wait for its whole deadline.
@@ -362,6 +364,7 @@ export function createCore(parts: CoreParts): Core {
       clearInterval(beat);
       monitor.close();
       questions.close();
+      await closeControl?.();
       // What is on the way to the disk does not wait for hosts that may not answer any more.
       await alerting.close();
       await history.close();
@@ -376,6 +379,15 @@ export function createCore(parts: CoreParts): Core {
       recovery.close();
     },
   };
+  const closeControl = recovery.isAlone
+    ? serveControl({
+        directory: parts.userDataDirectory,
+        core,
+        isWatching: parts.watch,
+        failed: (error) => debugLog.note("control-socket", { problem: String(error) }),
+      })
+    : null;
+  return { ...core, resumed };
 }
 
 /** Always one: a cluster kept by a newer version must not keep the others from being read. */

@@ -37,6 +37,8 @@ export interface CoreParts {
   readonly interactive: boolean;
   /** False where nothing may be changed: the journal is then only read, because another process may be writing it. */
   readonly mayRecover: boolean;
+  /** For a dry run, without `mayRecover`: plans are made, and none can run because the journal cannot be written. */
+  readonly plansOnly?: boolean;
   /** False for a one-shot command: clusters are read when asked, not in cycles. */
   readonly watch: boolean;
 }

@@ -1,6 +1,18 @@
-import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  linkSync,
+  lstatSync,
+  readlinkSync,
+  realpathSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { randomUUID } from "node:crypto";
-import { dirname } from "node:path";
+import { dirname, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { z } from "zod";
 import { currentFormat, readFormat, stampFormat } from "../files/format-version";
@@ -182,9 +194,28 @@ export function replace(path: string, text: string): void {
   place(path, `${path}.new`, Buffer.from(text), true);
 }
 
-/** The same for a person's file, beside which nothing else of theirs is touched and no copy is left. */
+/**
+ * The same for a user's file: nothing beside it is touched and no copy is left. A symbolic link stays, and its target is written.
+ * A device or a pipe, such as /dev/stdout, is written to and not replaced.
+ */
 export function writeWhole(path: string, content: string | Uint8Array): void {
-  place(path, `${path}.${randomUUID()}.new`, Buffer.from(content), false);
+  try {
+    const stat = statSync(path, { throwIfNoEntry: false });
+    if (stat?.isDirectory() === true) throw new Error("files/directory");
+    if (stat !== undefined && !stat.isFile()) return writeFileSync(path, content);
+    const target = followLinks(path);
+    place(target, `${target}.${randomUUID()}.new`, Buffer.from(content), false);
+  } catch (error) {
+    throw error instanceof StoreError
+      ? error
+      : new StoreError("unwritable", { path, problem: (error as Error).message });
+  }
+}
+
+/** Unlike realpath, this also follows a link whose target does not exist yet. */
+function followLinks(path: string): string {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return path;
+  return followLinks(resolve(realpathSync(dirname(path)), readlinkSync(path)));
 }
 
 function place(path: string, temporary: string, bytes: Buffer, keepsCopy: boolean): void {

@@ -54,6 +54,12 @@ export function takeLock(path: string, token: string): Lock {
   }
 }
 
+/** Whether a running process holds the lock. Writes nothing. */
+export function isLockHeld(path: string): boolean {
+  const text = textOf(path);
+  return text !== null && isBusy(text);
+}
+
 function linked(own: string, path: string): boolean {
   try {
     // Unlike a rename a link fails where there is something already, and the file is whole from its first moment.

@@ -60,8 +60,11 @@ describe("data of a newer version", () => {
       rename: ["orders", "shop"],
       list: ["--damage-seen"],
       watch: [],
+      preferences: ["read-only=on"],
+      recover: ["orders", "restart-server", "keel-3", "--yes"],
+      runs: ["acknowledge", "1"],
     };
-    for (const command of commands.filter((one) => one !== "help")) {
+    for (const command of commands.filter((one) => one !== "help" && one !== "completion")) {
       const { code, out } = await fixture.evenkeel(command, ...(argumentsOf[command] ?? ["orders"]));
       expect([command, code, out]).toEqual([command, 3, expect.stringMatching(namedAsNewer)]);
     }

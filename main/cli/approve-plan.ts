@@ -1,0 +1,172 @@
+import type { Reply } from "../../contract/channels";
+import type { Plan, RunRecord } from "../../contract/recovery";
+import { sentence, type Sentence } from "../../contract/sentence";
+import { ask, fail, UsageError, type Context } from "./context";
+import type { OptionName, Options } from "./definition";
+import { toMessage, toOneLine } from "./output";
+import { findClusterBlockers } from "./read-runs";
+import { formatHeadline, formatNextSteps, formatPlan, formatStep, shortenId, toPlanData, toRunData } from "./run-text";
+
+export const approvalOptions: readonly OptionName[] = ["dry-run", "fingerprint", "confirm", "yes", "reason"];
+
+const exitCodes = { verified: 0, nothingSent: 1, notAchieved: 2, unknown: 3 } as const;
+
+/** Throws UsageError. Called before the cluster is read, so that a mistake costs no time. */
+export function checkApprovalOptions(options: Options): void {
+  const approval = (["fingerprint", "confirm", "yes"] as const).find((name) => options[name] !== undefined);
+  if (options["dry-run"] && approval !== undefined)
+    throw new UsageError([sentence("cli/options-conflict", { one: "--dry-run", other: `--${approval}` })]);
+}
+
+/** Reports that nothing was sent, and why. */
+export function refuse(context: Context, reasons: readonly Sentence[], plan: Plan | null = null): number {
+  const { parts, tell } = context;
+  const blockers = reasons.map((one) => toMessage(context, one));
+  context.data({ outcome: "refused", plan: plan && toPlanData(context, plan), run: null, blockers });
+  parts.out(tell(sentence("cli/refused")));
+  for (const { text } of blockers) parts.out(`  ${text}`);
+  return exitCodes.nothingSent;
+}
+
+/** Shows a plan, gets it approved, follows its run and returns the exit code of the verified outcome. */
+export async function approvePlan(
+  context: Context,
+  cluster: string,
+  reply: Reply<"recovery:plan">,
+  options: Options,
+): Promise<number> {
+  const { parts, tell, isJson } = context;
+  if (!reply.ok) return reply.kind === "refused" ? refuse(context, [reply.sentence]) : fail(context, reply.sentence);
+  if (reply.value.state === "refused") return refuse(context, reply.value.objections);
+  const { plan } = reply.value;
+  const blockers = await findClusterBlockers(context, plan.clusterId, plan.undoes);
+  if (blockers.length > 0 && !options["dry-run"]) return refuse(context, blockers, plan);
+  // With --json, standard output is for the result, and the operator still has to see what is approved.
+  const show = isJson ? parts.err : parts.out;
+  if (!(isJson && options["dry-run"])) formatPlan(tell, plan, cluster).forEach((line) => show(line));
+  if (options["dry-run"]) {
+    if (blockers.length > 0) return refuse(context, blockers, plan);
+    context.data({ outcome: "planned", plan: toPlanData(context, plan), run: null, blockers: [] });
+    parts.out(tell(sentence("cli/dry-run", { fingerprint: plan.fingerprint })));
+    return 0;
+  }
+  const typed = await getConfirmation(context, plan, options);
+  if (typeof typed !== "string") return refuse(context, [typed], plan);
+
+  const follower = followRuns(context, plan, show);
+  try {
+    const { planId, fingerprint } = plan;
+    const begun = await context.core.handle("recovery:approve", {
+      planId,
+      fingerprint,
+      typed,
+      reason: options.reason ?? "",
+    });
+    if (!begun.ok)
+      return begun.kind === "refused" || begun.kind === "not-found"
+        ? refuse(context, [begun.sentence], plan)
+        : fail(context, begun.sentence);
+    const run = await follower.waitForEnd(begun.value);
+    context.data({ outcome: run.state, plan: toPlanData(context, plan), run: toRunData(context, run), blockers: [] });
+    for (const line of [formatHeadline(tell, run), ...formatNextSteps(tell, run)]) parts.out(line);
+    return chooseExitCode(run, plan.undoes === null ? "done" : "undone");
+  } finally {
+    follower.close();
+  }
+}
+
+/** A run that was rolled back is `undone`, which is a success only if an undo was asked for. */
+export function chooseExitCode({ state }: RunRecord, goal: "done" | "undone"): number {
+  if (state === goal) return exitCodes.verified;
+  if (state === "refused") return exitCodes.nothingSent;
+  return state === "failed" || state === "stopped" || state === "undone" ? exitCodes.notAchieved : exitCodes.unknown;
+}
+
+/**
+ * Pure. The text that confirms the plan for the runner, the reason why the options do not approve it, or null if the operator must be asked.
+ * A fingerprint does not cover how often the recovery has run, so a script that loops is stopped by the text that counts its runs.
+ */
+export function confirmByOptions(plan: Plan, { fingerprint, confirm, yes }: Options): string | Sentence | null {
+  const text = plan.confirmation.kind === "type" ? plan.confirmation.text : "";
+  if (fingerprint === undefined && confirm === undefined && !yes) return null;
+  if (fingerprint !== undefined && fingerprint !== plan.fingerprint) return sentence("cli/fingerprint-differs");
+  if (plan.risk === "R3" && fingerprint === undefined) return sentence("cli/needs-fingerprint");
+  if (confirm !== undefined) return confirm === (text || "yes") ? text : sentence("recovery/not-confirmed");
+  const isRepeated = plan.warnings.some(({ code }) => code === "recovery/often");
+  return isRepeated ? sentence("cli/needs-confirm", { text }) : text;
+}
+
+async function getConfirmation({ parts, tell }: Context, plan: Plan, options: Options): Promise<string | Sentence> {
+  const byOptions = confirmByOptions(plan, options);
+  if (byOptions !== null) return byOptions;
+  const text = plan.confirmation.kind === "type" ? plan.confirmation.text : "";
+  const prompt = toOneLine(`${tell(sentence("cli/prompt.confirm", { text: text || "yes" }))} `);
+  const signal = AbortSignal.timeout(Math.max(0, Math.round(plan.expiresAt - Date.now())));
+  const answer = (await parts.input?.read(prompt, { isSecret: false, signal })) ?? null;
+  if (answer === null) return sentence(signal.aborted ? "recovery/plan-expired" : "cli/needs-approval");
+  return answer.trim() === (text || "yes") ? text : sentence("recovery/not-confirmed");
+}
+
+interface Follower {
+  waitForEnd(begun: RunRecord): Promise<RunRecord>;
+  close(): void;
+}
+
+/** Listens from before the approval, so that no change is missed. The first Ctrl-C stops the run after its current step; the second leaves. */
+function followRuns(context: Context, { clusterId }: Plan, show: (line: string) => void): Follower {
+  const { core, parts, tell } = context;
+  const changes: RunRecord[] = [];
+  let interrupts = 0;
+  let isLost = false;
+  let wake = (): void => undefined;
+  const stopListening = core.onEvent((name, payload) => {
+    if (name === "run:changed" && (payload as RunRecord).clusterId === clusterId) changes.push(payload as RunRecord);
+    isLost ||= name === "core:state";
+    wake();
+  });
+  const releaseSignals = parts.trapSignals?.(() => {
+    interrupts += 1;
+    wake();
+  });
+
+  async function waitForEnd(begun: RunRecord): Promise<RunRecord> {
+    const { runId } = begun;
+    const id = shortenId(runId);
+    show(tell(sentence("cli/run.started", { id })));
+    let shown = begun;
+    let isStopAsked = false;
+    for (;;) {
+      // An undo adds to the record of its run; an earlier change of that record has fewer operator events.
+      for (const run of changes
+        .splice(0)
+        .filter((one) => one.runId === runId && one.acts.length >= begun.acts.length)) {
+        for (const [index, step] of run.steps.entries())
+          if (step.state !== (shown.steps[index]?.state ?? "waiting")) show(formatStep(tell, step, index));
+        if (run.state === "verifying" && shown.state !== "verifying") show(tell(sentence("cli/run.verifying-now")));
+        shown = run;
+      }
+      if (shown.endedAt !== null) return shown;
+      if (isLost) return fail(context, sentence("cli/connection-lost"), sentence("cli/next.show", { id }));
+      if (interrupts > 1) return fail(context, sentence("cli/run.left"), sentence("cli/next.show", { id }));
+      if (interrupts > 0 && !isStopAsked) {
+        isStopAsked = true;
+        const stopped = await core.handle("recovery:stop", { runId });
+        parts.err(tell(stopped.ok ? sentence("cli/run.stopping") : stopped.sentence));
+      } else await new Promise<void>((resolve) => (wake = resolve));
+    }
+  }
+
+  return {
+    waitForEnd,
+    close: () => {
+      stopListening();
+      releaseSignals?.();
+    },
+  };
+}
+
+/** Ends the command unless this process, or the one it is connected to, may write the journal. */
+export async function requireJournal(context: Context): Promise<void> {
+  const { barred } = await ask(context, "recovery:journal", undefined);
+  if (barred !== null) fail(context, barred);
+}

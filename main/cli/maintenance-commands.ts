@@ -1,0 +1,83 @@
+import { ifHostStops, verdictOf, type Verdict } from "../../contract/host-stop";
+import { sentence } from "../../contract/sentence";
+import { ask, assessed, fail, UsageError } from "./context";
+import type { CoreCommand } from "./definition";
+import { parseDurationMs } from "./duration";
+import { toMessage } from "./output";
+import { pluginWords } from "./status-commands";
+import { suggest } from "./suggest";
+
+/** As monitoring plugins exit; 1 if something has to be done first or at once. */
+const verdictCodes: Readonly<Record<Verdict, number>> = { ok: 0, after: 1, watch: 1, critical: 2, unknown: 3 };
+const maxMaintenanceDays = 30;
+
+/** For scripts that reboot hosts one by one. */
+export const mayStopCommand: CoreCommand = {
+  name: "may-stop",
+  arguments: "<host>",
+  options: [],
+  examples: ["may-stop db-1 && ssh db-1 sudo reboot"],
+  access: "read",
+  run: async (context, [node = ""]) => {
+    const { parts, tell } = context;
+    const fleet = await ask(context, "fleet:read", undefined);
+    // All at once: the first reading must not be stale when the last one arrives.
+    const read = await Promise.all(
+      fleet.filter(({ nodes }) => nodes.includes(node)).map(({ clusterId }) => assessed(context, clusterId)),
+    );
+    if (read.length === 0) {
+      const hosts = [...new Set(fleet.flatMap(({ nodes }) => nodes))];
+      return fail(context, sentence("cli/host-unknown", { host: node }), ...suggest(node, hosts));
+    }
+    const stops = ifHostStops(read, node, Math.max(...read.map(({ takenAt }) => takenAt)));
+    const verdict = verdictOf(stops);
+    const status = pluginWords[verdictCodes[verdict]] ?? "";
+    context.data({
+      status,
+      host: node,
+      clusters: stops.map(({ name, members, first }) => ({
+        name,
+        first: first.map(({ action, target }) => ({ action, target })),
+        members: members.map(({ member, level, outcome }) => ({ member, level, outcome: toMessage(context, outcome) })),
+      })),
+    });
+    parts.out(`EVENKEEL ${status} - ${node}: ${tell(sentence(`assess/may-stop.${verdict}`))}`);
+    for (const { name, members, first } of stops) {
+      for (const { action, target } of first)
+        parts.out(`${name}: ${tell(sentence("cli/may-stop.first", { act: `${action}.on`, target }))}`);
+      for (const { member, level, outcome } of members) parts.out(`[${level}] ${name}: ${member}: ${tell(outcome)}`);
+    }
+    parts.out(tell(sentence("assess/may-stop.by-name")));
+    return verdictCodes[verdict];
+  },
+};
+
+export const maintenanceCommand: CoreCommand = {
+  name: "maintenance",
+  arguments: "[host]",
+  options: ["for", "reason", "end"],
+  examples: ['maintenance db-1 --for 30m --reason "kernel update"', "maintenance db-1 --end", "maintenance"],
+  access: "read",
+  run: async (context, [node], options) => {
+    const { parts, tell } = context;
+    const { reason = "", end } = options;
+    if (node === undefined) {
+      if (end || reason !== "" || options.for !== undefined)
+        throw new UsageError([sentence("cli/missing-argument", { name: "HOST" })]);
+    } else if (end) await ask(context, "maintenance:end", { node });
+    else {
+      const forMs = parseDurationMs("--for", options.for ?? "1h", maxMaintenanceDays, "cli/expected.duration");
+      if (reason === "") throw new UsageError([sentence("cli/missing-option", { name: "--reason" })]);
+      // The roles that its servers have now are the ones to restore afterwards.
+      const fleet = await ask(context, "fleet:read", undefined);
+      const concerned = fleet.filter(({ nodes }) => nodes.includes(node));
+      await Promise.all(concerned.map(({ clusterId }) => assessed(context, clusterId)));
+      await ask(context, "maintenance:begin", { node, forMs, reason });
+    }
+    const all = await ask(context, "maintenance:list", undefined);
+    context.data({ maintenance: all.map((one) => ({ host: one.node, untilMs: one.untilMs, reason: one.reason })) });
+    for (const one of all)
+      parts.out(tell(sentence("assess/InMaintenance", { node: one.node, untilMs: one.untilMs, reason: one.reason })));
+    return 0;
+  },
+};

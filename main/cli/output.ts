@@ -1,0 +1,100 @@
+import type { Level } from "../../contract/health";
+import { say } from "../../contract/say";
+import type { Language, Sentence } from "../../contract/sentence";
+import { visible } from "../../contract/visible";
+import { catalogues } from "../core/catalogue";
+import type { CommandParts, Output } from "./context";
+
+/** `finish` must be called with the exit code: with `--json`, a command that printed no data prints its text as JSON then. */
+export function createOutput(
+  given: CommandParts,
+  language: Language,
+  { isJson, isPlain }: { readonly isJson: boolean; readonly isPlain: boolean },
+): Output & { readonly finish: (exitCode: number) => void } {
+  /** What would have been printed without `--json`; null once data was printed. */
+  let held: string[] | null = [];
+  let lastError = "";
+  const data = (value: unknown): void => {
+    if (!isJson) return;
+    held = null;
+    given.out(encodeJson(value));
+  };
+  const styled = (line: string): void => void (isJson ? held?.push(line) : given.out(line));
+  const { write = (bytes: Buffer) => given.out(bytes.toString()) } = given;
+  return {
+    parts: {
+      ...given,
+      hasColour: given.hasColour === true && !isPlain && !isJson,
+      // Output quotes hosts and clusters: a line stays one line, whatever they call themselves.
+      out: (line) => styled(toOneLine(line)),
+      err: (line) => given.err((lastError = toOneLine(line))),
+      write: (bytes) => {
+        held = null;
+        write(bytes);
+      },
+    },
+    tell: (one) => say(catalogues[language], language, one),
+    language,
+    isJson,
+    data,
+    styled,
+    finish: (exitCode) => {
+      if (held === null) return;
+      const message = held.join("\n").replace(/^EVENKEEL UNKNOWN - /, "") || lastError;
+      data(exitCode === 3 ? { error: { code: null, message } } : { messages: held });
+    },
+  };
+}
+
+export function toOneLine(text: string): string {
+  return visible(text).replaceAll("\n", "\\u{a}");
+}
+
+/** JSON.stringify leaves C1 controls and direction marks as they are, and a terminal would act on them. */
+function encodeJson(value: unknown): string {
+  return JSON.stringify(value).replace(/[\u007f-\u009f\u200e\u200f\u2028-\u202e\u2066-\u2069]/g, (character) => {
+    return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  });
+}
+
+export interface Message extends Sentence {
+  readonly text: string;
+}
+
+/** A message for `--json`: scripts match `code` and `facts`, people read `text`. */
+export function toMessage({ tell }: Output, one: Sentence): Message {
+  return { code: one.code, facts: one.facts, text: tell(one) };
+}
+
+export function hasMessage(code: string): boolean {
+  return Object.hasOwn(catalogues.en, code);
+}
+
+export type Cell = string | { readonly text: string; readonly level: Level };
+
+const ansiColours: Readonly<Record<Level, number>> = { ok: 32, watch: 36, degraded: 33, critical: 31, unknown: 35 };
+
+/** Prints aligned columns under a heading. The last column is not padded, so it may hold long text. */
+export function printTable({ parts, styled }: Output, rows: readonly (readonly Cell[])[]): void {
+  const texts = rows.map((row) =>
+    row.map((cell) => toOneLine(typeof cell === "string" ? cell : cell.text).replaceAll("\t", " ")),
+  );
+  const widths = (texts[0] ?? []).map((_heading, column) =>
+    texts.reduce((widest, row) => Math.max(widest, measureWidth(row[column] ?? "")), 0),
+  );
+  for (const [index, row] of rows.entries()) {
+    const cells = row.map((cell, column) => {
+      const text = texts[index]?.[column] ?? "";
+      const shown =
+        typeof cell === "string" || !parts.hasColour ? text : `\u001b[${ansiColours[cell.level]}m${text}\u001b[0m`;
+      return shown + " ".repeat((widths[column] ?? 0) - measureWidth(text));
+    });
+    styled(cells.join("  ").trimEnd());
+  }
+}
+
+/** Terminal columns: East Asian wide and full-width characters take two. */
+export function measureWidth(text: string): number {
+  const wide = text.match(/[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60]/g);
+  return text.length + (wide?.length ?? 0);
+}

@@ -1,0 +1,179 @@
+import { Command, CommanderError, Option } from "commander";
+import { sentence, type Sentence } from "../../contract/sentence";
+import { UsageError, type Output } from "./context";
+import {
+  globalOptions,
+  optionDefinitions,
+  type CommandDefinition,
+  type OptionDefinition,
+  type OptionName,
+  type Options,
+} from "./definition";
+import { hasMessage, measureWidth } from "./output";
+import { suggest } from "./suggest";
+
+export type Parsed =
+  | { readonly kind: "help"; readonly text: string }
+  | { readonly kind: "version" }
+  | { readonly kind: "run"; readonly command: CommandDefinition; readonly args: string[]; readonly options: Options };
+
+const definitions: Readonly<Record<string, OptionDefinition | undefined>> = optionDefinitions;
+
+/** A command line, split before it is parsed. */
+export interface Words {
+  readonly positionals: readonly string[];
+  /** Each as `--name` or `--name=value`. */
+  readonly options: readonly string[];
+}
+
+/**
+ * Options may stand anywhere, also before the command, which commander allows only for global ones. A value that looks like a long option
+ * is not taken, so `--reason --data x` is an error and not a reason.
+ */
+export function splitWords(argv: readonly string[]): Words {
+  const [positionals, options, rest]: [string[], string[], string[]] = [[], [], [...argv]];
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    if (word === "--") positionals.push(...rest.splice(0));
+    else if (!/^-./.test(word)) positionals.push(word);
+    else {
+      const hasValue = takesValue(word) && rest[0] !== undefined && !rest[0].startsWith("--");
+      options.push(hasValue ? `${word}=${rest.shift() ?? ""}` : word);
+    }
+  }
+  return { positionals, options };
+}
+
+function takesValue(flag: string): boolean {
+  return flag.startsWith("--") && definitions[flag.slice(2)]?.value !== undefined;
+}
+
+/** The longest command name that the positionals start with. */
+export function findCommand(
+  all: readonly CommandDefinition[],
+  positionals: readonly string[],
+): CommandDefinition | undefined {
+  const named = (count: number): CommandDefinition | undefined =>
+    all.find(({ name }) => name.split(" ").length === count && name === positionals.slice(0, count).join(" "));
+  return named(2) ?? named(1);
+}
+
+/** Throws UsageError. */
+export function parseCommandLine(all: readonly CommandDefinition[], words: Words, tell: Output["tell"]): Parsed {
+  const isHelpCommand = words.positionals[0] === "help";
+  const wantsHelp = isHelpCommand || words.options.some((one) => one === "--help" || one === "-h");
+  const positionals = words.positionals.slice(Number(isHelpCommand));
+  const [first] = positionals;
+  const definition = findCommand(all, positionals);
+  const { program, commands } = buildProgram(all, tell);
+  const command = commands.get(definition?.name ?? "");
+  if (wantsHelp) return { kind: "help", text: renderHelp(command ?? program) };
+  if (words.options.includes("--version")) return { kind: "version" };
+  if (first === undefined) throw new UsageError([]);
+  if (definition === undefined || command === undefined) {
+    const names = all.map(({ name }) => name).filter((name) => !name.includes(" "));
+    throw new UsageError([sentence("cli/unknown-command", { name: first }), ...suggest(first, names)]);
+  }
+  const withoutValue = words.options.find(takesValue);
+  if (withoutValue !== undefined) throw new UsageError([sentence("cli/missing-value", { name: withoutValue })]);
+  const path = definition.name.split(" ");
+  const args = positionals.slice(path.length);
+  try {
+    program.parse([...path, ...words.options, "--", ...args], { from: "user" });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    throw new UsageError(explain(error, definition, command, args));
+  }
+  const values = command.optsWithGlobals();
+  const given = [...program.options, ...command.options].flatMap((option) => {
+    const value: unknown = values[option.attributeName()];
+    return value === undefined || option.negate ? [] : [[option.name(), value] as const];
+  });
+  return { kind: "run", command: definition, args, options: Object.fromEntries(given) };
+}
+
+/** commander's messages are English only. Each quotes the word that it is about. */
+function explain(
+  { code, message }: CommanderError,
+  definition: CommandDefinition,
+  command: Command,
+  args: readonly string[],
+): readonly Sentence[] {
+  const quoted = /'([^]*)'/.exec(message)?.[1] ?? "";
+  if (code === "commander.missingArgument") return [sentence("cli/missing-argument", { name: quoted.toUpperCase() })];
+  if (code === "commander.excessArguments") {
+    const subcommands = command.commands.map((one) => one.name());
+    const value = args[command.registeredArguments.length] ?? "";
+    return [sentence("cli/excess-argument", { value }), ...suggest(args[0] ?? "", subcommands)];
+  }
+  if (code !== "commander.unknownOption") return [sentence("cli/usage-problem", { problem: message })];
+  const name = quoted.split("=")[0] ?? "";
+  const flags = [...definition.options, ...globalOptions].map((one) => `--${one}`);
+  if (flags.includes(name)) return [sentence("cli/takes-no-value", { name })];
+  return [sentence("cli/unknown-option", { name, command: definition.name }), ...suggest(name, flags)];
+}
+
+function buildProgram(
+  all: readonly CommandDefinition[],
+  tell: Output["tell"],
+): { readonly program: Command; readonly commands: ReadonlyMap<string, Command> } {
+  const text = (code: string): string => tell({ code, facts: {} });
+  const titles: Readonly<Record<string, string | undefined>> = {
+    "Usage:": "usage",
+    "Options:": "options",
+    "Global Options:": "global-options",
+    "Commands:": "commands",
+  };
+  const program = new Command("evenkeel")
+    .description(text("cli/about"))
+    .usage("COMMAND [OPTIONS]")
+    .exitOverride()
+    .showSuggestionAfterError(false)
+    .helpCommand(false)
+    .helpOption("-h, --help", text("cli/option.help"))
+    .configureOutput({ outputError: () => undefined })
+    .configureHelp({
+      showGlobalOptions: true,
+      helpWidth: 110,
+      displayWidth: measureWidth,
+      styleTitle: (title) => (titles[title] === undefined ? title : text(`cli/title.${titles[title]}`)),
+      subcommandTerm: (command) => `${command.name()} ${command.usage().replace(/ ?\[OPTIONS\]$/, "")}`.trim(),
+    })
+    .addHelpText("after", `\n${text("cli/details")}`);
+  const addOptions = (command: Command, names: readonly OptionName[]): void =>
+    names.forEach((name) => command.addOption(createOption(name, text(`cli/option.${name}`))));
+  addOptions(program, globalOptions);
+  const commands = new Map<string, Command>();
+  for (const { name, options, examples, ...definition } of all) {
+    const [head = "", tail] = name.split(" ");
+    const parent = (tail === undefined ? undefined : commands.get(head)) ?? program;
+    const key = name.replace(" ", ".");
+    const details = hasMessage(`cli/details.${key}`) ? `\n${text(`cli/details.${key}`)}\n` : "";
+    const operands = definition.arguments.toUpperCase().replaceAll(/[<>]/g, "");
+    const switches = operands === "" && options.length === 1 ? `[--${options.join()}]` : "[OPTIONS]";
+    const command = parent
+      .command(`${tail ?? head} ${definition.arguments}`.trim())
+      .description(text(`cli/about.${key}`))
+      .usage(`${operands} ${switches}`.trim())
+      .addHelpText(
+        "after",
+        `${details}\n${text("cli/title.examples")}\n${examples.map((one) => `  evenkeel ${one}`).join("\n")}`,
+      )
+      .action(() => undefined);
+    addOptions(command, options);
+    commands.set(name, command);
+  }
+  return { program, commands };
+}
+
+function createOption(name: OptionName, description: string): Option {
+  const { value, choices, isRepeatable }: OptionDefinition = optionDefinitions[name];
+  const flags = value === undefined ? `--${name}` : `--${name} <${value}>`;
+  const option = new Option(flags, choices === undefined ? description : `${description} (${choices.join(", ")})`);
+  return isRepeatable ? option.argParser((next, before: string[] | undefined) => [...(before ?? []), next]) : option;
+}
+
+function renderHelp(command: Command): string {
+  let text = "";
+  command.configureOutput({ writeOut: (piece) => void (text += piece) }).outputHelp();
+  return text.trimEnd();
+}

@@ -1,0 +1,51 @@
+import type { RunRecord } from "../../contract/recovery";
+import { sentence, type Sentence } from "../../contract/sentence";
+import { byHandOf, restingOf, undoObstacle } from "../recovery/guards";
+import { isUnsettled } from "../recovery/run-state";
+import { interrupted } from "../recovery/settle";
+import { ask, fail, type Context } from "./context";
+import { isJournalInUse } from "./remote-core";
+import { shortenId } from "./run-text";
+
+/** The runs of a cluster, oldest first. A run that the journal shows as running, while no process holds the journal, was interrupted. */
+export async function readRuns(context: Context, clusterId: string): Promise<readonly RunRecord[]> {
+  // Checked before and after reading, because a run may start or end meanwhile.
+  const wasInUse = isJournalInUse(context.directory);
+  const stored = await ask(context, "recovery:runs", { clusterId });
+  const nowMs = Date.now();
+  const left = wasInUse || isJournalInUse(context.directory) ? [] : interrupted(stored, nowMs);
+  const runs = stored.map((run) => left.find(({ runId }) => runId === run.runId) ?? run);
+  // A core that only reads gives its own restriction as the obstacle.
+  return runs.map((run) => ({ ...run, undoObstacle: undoObstacle(run, runs, nowMs), byHand: byHandOf(run) }));
+}
+
+export async function readAllRuns(context: Context): Promise<readonly RunRecord[]> {
+  const fleet = await ask(context, "fleet:read", undefined);
+  const runs = await Promise.all(fleet.map(({ clusterId }) => readRuns(context, clusterId)));
+  return runs.flat().toSorted((one, other) => one.approvedAt - other.approvedAt);
+}
+
+/** Finds a run by its ID or by a unique prefix of it. */
+export async function findRun(context: Context, id: string): Promise<RunRecord> {
+  const [run, another] = (await readAllRuns(context)).filter(({ runId }) => id !== "" && runId.startsWith(id));
+  if (another !== undefined) return fail(context, sentence("cli/run-ambiguous", { id }));
+  if (run !== undefined) return run;
+  const { problem } = await ask(context, "recovery:journal", undefined);
+  return fail(context, sentence("cli/run-unknown", { id }), ...(problem === null ? [] : [problem]));
+}
+
+/** Why the runner would refuse any approval on this cluster now, with the command that lifts it. `undoes` is a run that does not count. */
+export async function findClusterBlockers(
+  context: Context,
+  clusterId: string,
+  undoes: string | null = null,
+): Promise<readonly Sentence[]> {
+  if ((await ask(context, "preferences:read", undefined)).readOnly) return [sentence("cli/read-only")];
+  const nowMs = Date.now();
+  const others = (await readRuns(context, clusterId)).filter(({ runId }) => runId !== undoes);
+  return others.flatMap((run) => {
+    const reason = restingOf([run], nowMs);
+    const hint = isUnsettled(run) ? "cli/next.show" : "cli/next.acknowledge";
+    return reason === null ? [] : [reason, sentence(hint, { id: shortenId(run.runId) })];
+  });
+}

@@ -1,0 +1,170 @@
+import type { Assessment } from "../../contract/assessment";
+import type { RecoveryOffer } from "../../contract/recovery";
+import { sentence, type Sentence } from "../../contract/sentence";
+import { approvalOptions, approvePlan, checkApprovalOptions, refuse, requireJournal } from "./approve-plan";
+import { assessed, fail, refuseValue, UsageError, type Context } from "./context";
+import type { CoreCommand, Options } from "./definition";
+import { printTable, toMessage } from "./output";
+import { findClusterBlockers } from "./read-runs";
+import { shortenAction } from "./run-text";
+import { suggest } from "./suggest";
+
+/** What engines call the two shortcuts, in order of preference. Redis, HDFS and YARN call the planned handover "failover". */
+const shortcuts = {
+  failover: ["failover-after-loss", "forced-failover", "make-active", "failover"],
+  switchover: ["switchover", "move-leader", "move-leadership", "demote-broker", "failover"],
+} as const;
+type Shortcut = keyof typeof shortcuts;
+
+export function findShortcut(offers: readonly RecoveryOffer[], shortcut: Shortcut): RecoveryOffer | undefined {
+  return shortcuts[shortcut]
+    .flatMap((name) => offers.filter(({ action }) => shortenAction(action) === name))
+    .find(({ risk }) => shortcut === "failover" || risk !== "R3");
+}
+
+/**
+ * Pure. The target to use if none was given, or why there is none. An engine lists its best target first, so a shortcut may take that one
+ * if all would replace the same leader and the operator sees the plan. Throws UsageError if the choice is the operator's.
+ */
+export function chooseTarget(offer: RecoveryOffer, mayTakeBest: boolean): string | readonly Sentence[] {
+  if (offer.objections.length > 0) return offer.objections;
+  const possible = offer.targets.filter(({ objections }) => objections.length === 0);
+  const [best] = possible;
+  if (best === undefined)
+    return offer.targets.length === 0
+      ? [sentence("recovery/nobody-to-act-on")]
+      : offer.targets.flatMap(({ objections }) => objections);
+  if (possible.length === 1 || (mayTakeBest && possible.every(({ relieves }) => relieves === best.relieves)))
+    return best.target;
+  throw new UsageError([sentence("cli/needs-target", { targets: possible.map(({ target }) => target).join(", ") })]);
+}
+
+async function recover(
+  context: Context,
+  [cluster = "", target]: readonly (string | undefined)[],
+  options: Options,
+  findOffer: (assessment: Assessment) => RecoveryOffer,
+  isShortcut: boolean,
+): Promise<number> {
+  checkApprovalOptions(options);
+  await requireJournal(context);
+  const assessment = await assessed(context, cluster);
+  const offer = findOffer(assessment);
+  const isUnseen = options.yes === true || options.confirm !== undefined;
+  const chosen = target ?? chooseTarget(offer, isShortcut && (!isUnseen || options.fingerprint !== undefined));
+  if (typeof chosen !== "string") return refuse(context, chosen);
+  const { clusterId, name } = assessment;
+  const { command } = options;
+  const wish = { clusterId, action: offer.action, target: chosen, ...(command !== undefined && { command }) };
+  const reply = await context.core.handle("recovery:plan", wish);
+  const targets = offer.targets.map((one) => one.target);
+  if (reply.ok && reply.value.state === "refused" && targets.length > 0 && !targets.includes(chosen))
+    return refuse(context, [...reply.value.objections, sentence("cli/targets", { targets: targets.join(", ") })]);
+  return approvePlan(context, name, reply, options);
+}
+
+function defineShortcut(name: Shortcut, examples: readonly string[]): CoreCommand {
+  return {
+    name,
+    arguments: "<cluster> [target]",
+    options: approvalOptions,
+    examples,
+    access: "recover",
+    asksForSecrets: true,
+    run: (context, args, options) => {
+      const findOffer = ({ recoveries, name: cluster }: Assessment): RecoveryOffer =>
+        findShortcut(recoveries, name) ?? fail(context, sentence("cli/no-shortcut", { shortcut: name, cluster }));
+      return recover(context, args, options, findOffer, true);
+    },
+  };
+}
+
+export const failoverCommand = defineShortcut("failover", [
+  'failover orders db-2 --reason "db-1 lost its disk"',
+  "failover orders --dry-run",
+]);
+export const switchoverCommand = defineShortcut("switchover", ["switchover orders db-2"]);
+
+export const recoverCommand: CoreCommand = {
+  name: "recover",
+  arguments: "<cluster> <action> [target]",
+  options: [...approvalOptions, "command"],
+  examples: [
+    "recover orders rejoin-as-standby db-1",
+    "recover orders restart-server db-3 --dry-run",
+    "recover orders restart-server db-3 --fingerprint FINGERPRINT",
+  ],
+  access: "recover",
+  asksForSecrets: true,
+  run: (context, [cluster, action = "", target], options) => {
+    const findOffer = ({ recoveries, name }: Assessment): RecoveryOffer => {
+      const offer = recoveries.find((one) => one.action === action || shortenAction(one.action) === action);
+      if (offer !== undefined) return offer;
+      const names = recoveries.map((one) => shortenAction(one.action));
+      const [hint] = suggest(action, names);
+      if (hint === undefined && names.length > 0) return refuseValue("ACTION", action, names);
+      throw new UsageError([sentence("cli/unknown-action", { action, cluster: name }), ...(hint ? [hint] : [])]);
+    };
+    return recover(context, [cluster, target], options, findOffer, false);
+  },
+};
+
+export const actionsCommand: CoreCommand = {
+  name: "actions",
+  arguments: "<cluster>",
+  options: [],
+  examples: ["actions orders"],
+  access: "plan",
+  asksForSecrets: true,
+  run: async (context, [cluster = ""]) => {
+    const { parts, tell } = context;
+    const { clusterId, name, recoveries } = await assessed(context, cluster);
+    const blockers = await findClusterBlockers(context, clusterId);
+    const rows = recoveries.flatMap(listTargets).map((row) => ({
+      ...row,
+      name: shortenAction(row.action),
+      title: tell({ code: row.action, facts: {} }),
+      isAvailable: row.blockers.length === 0 && blockers.length === 0,
+      blockers: row.blockers.map((one) => toMessage(context, one)),
+    }));
+    context.data({ cluster: name, blockers: blockers.map((one) => toMessage(context, one)), actions: rows });
+    const heading = (last: "what" | "why-not"): readonly string[] =>
+      (["action", "target", "risk", last] as const).map((column) => tell(sentence(`cli/column.${column}`)));
+    const open = rows.filter((row) => row.blockers.length === 0);
+    const closed = rows.filter((row) => row.blockers.length > 0);
+    for (const blocker of blockers) parts.out(tell(blocker));
+    parts.out(
+      tell(
+        sentence(
+          open.length === 0 ? "cli/actions.none" : blockers.length > 0 ? "cli/actions.later" : "cli/actions.now",
+        ),
+      ),
+    );
+    if (open.length > 0)
+      printTable(context, [heading("what"), ...open.map((row) => [row.name, row.target ?? "-", row.risk, row.title])]);
+    if (closed.length === 0) return 0;
+    parts.out("");
+    parts.out(tell(sentence("cli/actions.not-now")));
+    const reasons = closed.map((row) => [
+      row.name,
+      row.target ?? "-",
+      row.risk,
+      row.blockers.map(({ text }) => text).join(" "),
+    ]);
+    printTable(context, [heading("why-not"), ...reasons]);
+    return 0;
+  },
+};
+
+interface ActionRow extends Pick<RecoveryOffer, "action" | "risk"> {
+  /** Null if the action is blocked whatever its target. */
+  readonly target: string | null;
+  readonly blockers: readonly Sentence[];
+}
+
+function listTargets({ action, risk, targets, objections }: RecoveryOffer): readonly ActionRow[] {
+  if (objections.length === 0 && targets.length > 0)
+    return targets.map((one) => ({ action, risk, target: one.target, blockers: one.objections }));
+  const blockers = objections.length > 0 ? objections : [sentence("recovery/nobody-to-act-on")];
+  return [{ action, risk, target: null, blockers }];
+}

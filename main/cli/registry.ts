@@ -1,0 +1,50 @@
+import {
+  automaticCommand,
+  certificatesCommand,
+  listCommand,
+  preferencesCommand,
+  removeCommand,
+  renameCommand,
+  settingsCommand,
+} from "./cluster-commands";
+import { defineCompletion } from "./completion";
+import type { CommandDefinition } from "./definition";
+import { discoverCommand } from "./discover-command";
+import { doctorCommand } from "./doctor-command";
+import { addCommand, importCommand, loginCommand } from "./host-commands";
+import { maintenanceCommand, mayStopCommand } from "./maintenance-commands";
+import { actionsCommand, failoverCommand, recoverCommand, switchoverCommand } from "./recover-commands";
+import { reportCommand } from "./report-command";
+import { runsCommands } from "./runs-commands";
+import { checkCommand, statusCommand } from "./status-commands";
+import { verifyAuditCommand } from "./verify-audit";
+import { watchCommand } from "./watch-command";
+
+/** Every command, in the order of the help. A new one also needs its name in commands.ts, its help texts, and a row in docs/cli.md. */
+export const registry: readonly CommandDefinition[] = [
+  statusCommand,
+  checkCommand,
+  reportCommand,
+  watchCommand,
+  doctorCommand,
+  actionsCommand,
+  recoverCommand,
+  failoverCommand,
+  switchoverCommand,
+  ...runsCommands,
+  mayStopCommand,
+  maintenanceCommand,
+  automaticCommand,
+  addCommand,
+  discoverCommand,
+  listCommand,
+  importCommand,
+  loginCommand,
+  settingsCommand,
+  certificatesCommand,
+  renameCommand,
+  removeCommand,
+  preferencesCommand,
+  verifyAuditCommand,
+  defineCompletion(() => registry),
+];

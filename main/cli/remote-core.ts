@@ -1,0 +1,85 @@
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { connect, type Socket } from "node:net";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import type { EventName, Failure, Reply, RequestName, Takes } from "../../contract/channels";
+import { sentence } from "../../contract/sentence";
+import {
+  controlFile,
+  controlFileSchema,
+  controlMessageSchema,
+  parseJson,
+  receiveLines,
+  sendLine,
+} from "../core/control-protocol";
+import type { Core, CoreListener } from "../core/port";
+import { isLockHeld } from "../store/lock";
+
+/** A process takes the journal lock a moment before its socket is ready. */
+const connectAttempts = 20;
+const connectPauseMs = 150;
+const respondWithinMs = 15_000;
+
+/** Whether the app, `watch` or another command holds the journal of this data directory. */
+export function isJournalInUse(directory: string): boolean {
+  return isLockHeld(join(directory, "journal.lock"));
+}
+
+/** The core of the process that holds the journal. Null if there is none, or if it serves no socket here, as on another machine. */
+export async function connectToRunningCore(directory: string): Promise<Core | null> {
+  for (let attempt = 0; attempt < connectAttempts && isJournalInUse(directory); attempt += 1) {
+    try {
+      const control = parseJson(readFileSync(join(directory, controlFile), "utf8"), controlFileSchema);
+      if (control === null) return null;
+      const socket = connect(control.address);
+      await once(socket, "connect");
+      const core = createRemoteCore(socket, control.token);
+      // The kernel accepts a connection even for a process that is frozen.
+      const timeout = setTimeout(() => socket.destroy(), respondWithinMs);
+      const { ok } = await core.handle("preferences:read", undefined);
+      clearTimeout(timeout);
+      if (ok) return core;
+      await core.close();
+      return null;
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code !== "ENOENT" && code !== "ECONNREFUSED") throw error;
+    }
+    await pause(connectPauseMs);
+  }
+  return null;
+}
+
+function createRemoteCore(socket: Socket, token: string): Core {
+  const lost: Failure = { ok: false, kind: "unavailable", sentence: sentence("cli/connection-lost") };
+  const waiting = new Map<number, (reply: unknown) => void>();
+  const listeners = new Set<CoreListener>();
+  let lastId = 0;
+  receiveLines(socket, controlMessageSchema, (message) => {
+    if ("event" in message)
+      return listeners.forEach((listener) => listener(message.event as EventName, message.payload as never));
+    waiting.get(message.id)?.(message.reply);
+    waiting.delete(message.id);
+  });
+  socket.once("close", () => {
+    for (const settle of waiting.values()) settle(lost);
+    for (const listener of listeners) listener("core:state", { state: "stopped" });
+  });
+  return {
+    handle: <N extends RequestName>(name: N, argument: Takes<N>) =>
+      new Promise<Reply<N>>((resolve) => {
+        if (!socket.writable) return resolve(lost);
+        lastId += 1;
+        waiting.set(lastId, (reply) => resolve(reply as Reply<N>));
+        sendLine(socket, { token, id: lastId, name, argument });
+      }),
+    // The other process notices on its own when the machine sleeps.
+    power: () => undefined,
+    onEvent: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    close: () => Promise.resolve(void socket.destroy()),
+  };
+}

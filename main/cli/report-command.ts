@@ -1,0 +1,63 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { reportFormatSchema, type ReportFormat } from "../../contract/report";
+import { sentence } from "../../contract/sentence";
+import { ask, assessed, chooseValue, UsageError, type Context } from "./context";
+import type { CoreCommand } from "./definition";
+import { parseDurationMs } from "./duration";
+
+/** Events are kept for thirteen months. */
+const maxPeriodDays = 400;
+
+/** The longest format that the file name ends in, so `x.figures.csv` is not `csv`. HTML for any other name. */
+export function inferFormat(path: string): ReportFormat {
+  const name = path.toLowerCase().replace(/\.markdown$/, ".md");
+  const matching = reportFormatSchema.options.filter((format) => name.endsWith(`.${format}`));
+  return matching.toSorted((one, other) => other.length - one.length)[0] ?? "html";
+}
+
+/** A cluster that cannot be read must not keep the others out of the report. */
+async function refreshAll(context: Context): Promise<null> {
+  const fleet = await ask(context, "fleet:read", undefined);
+  await Promise.all(fleet.map(({ clusterId }) => context.core.handle("cluster:refresh", { clusterId })));
+  return null;
+}
+
+export const reportCommand: CoreCommand = {
+  name: "report",
+  arguments: "[cluster]",
+  options: ["format", "out", "since", "anonymous", "schema"],
+  examples: ["report orders --since 1w --out orders.pdf", "report --format json --out -"],
+  access: "read",
+  run: async (context, [name], options) => {
+    const { parts, tell, language, files } = context;
+    const { out, since = "1d" } = options;
+    const defaultFormat = out === "-" && options.json ? "json" : inferFormat(out ?? "");
+    const format = chooseValue("--format", options.format ?? defaultFormat, reportFormatSchema.options);
+    const schemaVersion = chooseValue("--schema", options.schema ?? "2", ["1", "2"]) === "1" ? 1 : 2;
+    if (options.schema !== undefined && format !== "json")
+      throw new UsageError([sentence("cli/option-needs", { name: "--schema", other: "--format json" })]);
+    const periodMs = since === "last" ? since : parseDurationMs("--since", since, maxPeriodDays, "cli/expected.period");
+    const path = resolve(out ?? `${name ?? "evenkeel"}.${format}`);
+    if (!existsSync(dirname(path))) {
+      parts.err(tell(sentence("cli/no-directory", { directory: dirname(path) })));
+      return 3;
+    }
+    const clusterId = name === undefined ? await refreshAll(context) : (await assessed(context, name)).clusterId;
+    const scratch = out === "-" ? mkdtempSync(join(tmpdir(), "evenkeel-report-")) : null;
+    files.savePath = scratch === null ? path : join(scratch, "report");
+    try {
+      const isAnonymous = options.anonymous === true;
+      await ask(context, "report:export", { clusterId, format, language, periodMs, isAnonymous, schemaVersion });
+      if (scratch !== null) parts.write?.(readFileSync(files.savePath));
+      else {
+        context.data({ path, format });
+        parts.out(tell(sentence("cli/written", { path })));
+      }
+      return 0;
+    } finally {
+      if (scratch !== null) rmSync(scratch, { recursive: true, force: true });
+    }
+  },
+};

@@ -1,0 +1,137 @@
+import { formatUnit } from "../../contract/format";
+import type { RunRecord } from "../../contract/recovery";
+import { sentence } from "../../contract/sentence";
+import { isUndoing } from "../recovery/run-state";
+import { approvalOptions, approvePlan, checkApprovalOptions, chooseExitCode, requireJournal } from "./approve-plan";
+import { ask, clusterNamed, refuseValue, type Context } from "./context";
+import type { CoreCommand } from "./definition";
+import { printTable } from "./output";
+import { findRun, readAllRuns, readRuns } from "./read-runs";
+import {
+  describeAction,
+  formatHeadline,
+  formatNextSteps,
+  formatRun,
+  runLevels,
+  shortenId,
+  toRunData,
+  toRunSummary,
+} from "./run-text";
+
+const listRuns: CoreCommand["run"] = async (context, [cluster], { limit = "20" }) => {
+  const { parts, tell, language } = context;
+  if (!/^[1-9]\d*$/.test(limit)) refuseValue("--limit", limit, "cli/expected.count");
+  const all = await (cluster === undefined
+    ? readAllRuns(context)
+    : readRuns(context, await clusterNamed(context, cluster)));
+  const runs = all.toReversed().slice(0, Number(limit));
+  context.data({ runs: runs.map((run) => toRunSummary(context, run)), total: all.length });
+  const columns = ["id", "started", "cluster", "state", "operator", "what"] as const;
+  const rows = runs.map((run) => [
+    shortenId(run.runId),
+    formatUnit(run.approvedAt, "instant", language),
+    run.clusterName,
+    { text: run.needsAcknowledgement ? `${run.state}*` : run.state, level: runLevels[run.state] },
+    run.operator,
+    describeAction(tell, run),
+  ]);
+  if (rows.length > 0) printTable(context, [columns.map((one) => tell(sentence(`cli/column.${one}`))), ...rows]);
+  if (runs.some((run) => run.needsAcknowledgement)) parts.out(tell(sentence("cli/runs.unacknowledged")));
+  if (all.length > runs.length) parts.err(tell(sentence("cli/runs.more", { count: all.length - runs.length })));
+  const { problem } = await ask(context, "recovery:journal", undefined);
+  if (problem !== null) parts.err(tell(problem));
+  else if (rows.length === 0) parts.out(tell(sentence("cli/runs.none")));
+  return problem === null ? 0 : 3;
+};
+
+function printOutcome(context: Context, run: RunRecord): void {
+  context.data({ run: toRunData(context, run) });
+  for (const line of [formatHeadline(context.tell, run), ...formatNextSteps(context.tell, run)])
+    context.parts.out(line);
+}
+
+function definePlanAfter(name: string, request: "recovery:plan-undo" | "recovery:plan-rest"): CoreCommand {
+  return {
+    name,
+    arguments: "<run>",
+    options: approvalOptions,
+    examples: [`${name} 3f9c2a71`, `${name} 3f9c2a71 --dry-run`],
+    access: "recover",
+    asksForSecrets: true,
+    run: async (context, [id = ""], options) => {
+      checkApprovalOptions(options);
+      await requireJournal(context);
+      const { runId, clusterId, clusterName } = await findRun(context, id);
+      // The runner plans nothing after a pause of this process until the cluster has been read again.
+      await ask(context, "cluster:refresh", { clusterId });
+      return approvePlan(context, clusterName, await context.core.handle(request, { runId }), options);
+    },
+  };
+}
+
+const listing = { arguments: "[cluster]", options: ["limit"], access: "read", run: listRuns } as const;
+
+export const runsCommands: readonly CoreCommand[] = [
+  { name: "runs", ...listing, examples: ["runs", "runs orders --limit 5", "runs show 3f9c2a71"] },
+  { name: "runs list", ...listing, examples: ["runs list orders --json"] },
+  {
+    name: "runs show",
+    arguments: "<run>",
+    options: [],
+    examples: ["runs show 3f9c2a71"],
+    access: "read",
+    run: async (context, [id = ""]) => {
+      const run = await findRun(context, id);
+      context.data({ run: toRunData(context, run) });
+      for (const line of formatRun(context.tell, run)) context.parts.out(line);
+      return 0;
+    },
+  },
+  {
+    name: "runs stop",
+    arguments: "<run>",
+    options: [],
+    examples: ["runs stop 3f9c2a71"],
+    access: "recover",
+    run: async (context, [id = ""]) => {
+      await requireJournal(context);
+      const { runId } = await findRun(context, id);
+      context.data({ run: toRunData(context, await ask(context, "recovery:stop", { runId })) });
+      context.parts.out(context.tell(sentence("cli/run.stop-asked", { id: shortenId(runId) })));
+      return 0;
+    },
+  },
+  {
+    name: "runs acknowledge",
+    arguments: "<run>",
+    options: ["note"],
+    examples: ['runs acknowledge 3f9c2a71 --note "clients reconnected"'],
+    access: "recover",
+    run: async (context, [id = ""], options) => {
+      const { parts, tell } = context;
+      if (options.note?.trim() === "") refuseValue("--note", options.note, "cli/expected.text");
+      const { runId, verdict, state } = await findRun(context, id);
+      const note = options.note ?? tell(verdict ?? sentence(`cli/run.${state}`)).slice(0, 2_000);
+      context.data({ run: toRunData(context, await ask(context, "recovery:acknowledge", { runId, note })) });
+      parts.out(tell(sentence("cli/run.acknowledged", { id: shortenId(runId) })));
+      return 0;
+    },
+  },
+  {
+    name: "runs resolve",
+    arguments: "<run>",
+    options: [],
+    examples: ["runs resolve 3f9c2a71"],
+    access: "recover",
+    asksForSecrets: true,
+    run: async (context, [id = ""]) => {
+      const { runId } = await findRun(context, id);
+      const run = await ask(context, "recovery:resolve", { runId });
+      printOutcome(context, run);
+      const wasUndoAsked = isUndoing(run) && run.acts.some(({ kind }) => kind === "undo-approved");
+      return chooseExitCode(run, wasUndoAsked ? "undone" : "done");
+    },
+  },
+  definePlanAfter("runs undo", "recovery:plan-undo"),
+  definePlanAfter("runs continue", "recovery:plan-rest"),
+];

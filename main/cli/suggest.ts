@@ -1,0 +1,32 @@
+import { sentence, type Sentence } from "../../contract/sentence";
+
+/** "Did you mean …?" with the candidates closest to a mistyped word; empty if none is close. */
+export function suggest(typed: string, candidates: readonly string[]): readonly Sentence[] {
+  const word = typed.toLowerCase();
+  const distances = candidates.map((candidate) => {
+    const lower = candidate.toLowerCase();
+    return word.length >= 3 && lower.startsWith(word) ? 1 : countEdits(word, lower);
+  });
+  const best = Math.min(word.length > 4 ? 2 : 1, ...distances);
+  const closest = candidates.filter((_candidate, index) => distances[index] === best).slice(0, 3);
+  return closest.length === 0 ? [] : [sentence("cli/did-you-mean", { names: closest.join(", ") })];
+}
+
+/** Optimal string alignment distance: insertions, deletions, substitutions and swaps of neighbours. */
+function countEdits(one: string, other: string): number {
+  let [beforeLast, last]: [number[], number[]] = [[], Array.from({ length: other.length + 1 }, (_, index) => index)];
+  for (let row = 1; row <= one.length; row += 1) {
+    const current = [row];
+    for (let column = 1; column <= other.length; column += 1) {
+      const isSwap = one[row - 1] === other[column - 2] && one[row - 2] === other[column - 1];
+      current[column] = Math.min(
+        (last[column] ?? Infinity) + 1,
+        (current[column - 1] ?? Infinity) + 1,
+        (last[column - 1] ?? Infinity) + Number(one[row - 1] !== other[column - 1]),
+        isSwap ? (beforeLast[column - 2] ?? Infinity) + 1 : Infinity,
+      );
+    }
+    [beforeLast, last] = [last, current];
+  }
+  return last[other.length] ?? Infinity;
+}

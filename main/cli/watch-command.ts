@@ -1,0 +1,112 @@
+import { setTimeout as pause } from "node:timers/promises";
+import type { ClusterSummary } from "../../contract/assessment";
+import type { EventPayload } from "../../contract/channels";
+import type { Damage } from "../../contract/damage";
+import { saidOf } from "../../contract/findings";
+import type { Level } from "../../contract/health";
+import type { RunRecord } from "../../contract/recovery";
+import { sentence } from "../../contract/sentence";
+import { requireJournal } from "./approve-plan";
+import { ask, type Context } from "./context";
+import type { CoreCommand } from "./definition";
+import { hasMessage } from "./output";
+import { readAllRuns } from "./read-runs";
+import { describeAction, formatHeadline, formatNextSteps, formatStep, needsAttention, toRunSummary } from "./run-text";
+
+/** Each poll notices a cluster that another process added; without any cluster there is no poll. */
+const inventoryEveryMs = 2_000;
+
+/** Polls all clusters until it gets a signal, prints a line for each change, and starts the recoveries that were allowed. */
+export const watchCommand: CoreCommand = {
+  name: "watch",
+  arguments: "",
+  options: [],
+  examples: ["watch", "watch --json"],
+  access: "watch",
+  createsDirectory: true,
+  run: async (context) => {
+    const { parts, tell } = context;
+    const ended = (parts.untilEnded?.() ?? Promise.resolve()).then(() => true);
+    await requireJournal(context);
+    const names = new Map<string, string>();
+    const readFleet = async (): Promise<void> => {
+      for (const { clusterId, name } of await ask(context, "fleet:read", undefined)) names.set(clusterId, name);
+    };
+    printChanges(context, names);
+    await readFleet();
+    printEvent(context, "started", tell(sentence("cli/watching", { count: names.size })), { clusters: names.size });
+    printNotices(context, await ask(context, "damage:read", undefined));
+    for (const run of (await readAllRuns(context)).filter(needsAttention)) printUnfinishedRun(context, run);
+    while (names.size === 0 && !(await Promise.race([ended, pause(inventoryEveryMs, false)]))) await readFleet();
+    await ended;
+    return 0;
+  },
+};
+
+function printEvent({ parts, data }: Context, event: string, text: string, details: object = {}): void {
+  data({ event, at: Date.now(), text, ...details });
+  parts.out(text);
+}
+
+/** While a notice about a stored file stands, nothing starts automatically. */
+function printNotices(context: Context, notices: readonly Damage[]): void {
+  for (const notice of notices) printEvent(context, "urgent", `[urgent] ${context.tell(notice.sentence)}`);
+}
+
+/** Lists the steps too: one that took effect may have fenced a server, and one that was not sent may leave a replica behind. */
+function printUnfinishedRun(context: Context, run: RunRecord): void {
+  const { parts, tell } = context;
+  const details = { cluster: run.clusterName, run: toRunSummary(context, run) };
+  printEvent(context, "unfinished-run", `[urgent] ${formatHeadline(tell, run)}`, details);
+  const steps = run.steps.map((step, index) => formatStep(tell, step, index));
+  for (const line of [...steps, ...formatNextSteps(tell, run).map((next) => `  ${next}`)]) parts.out(line);
+}
+
+/** `names` maps cluster IDs to names, and is kept up to date. */
+function printChanges(context: Context, names: Map<string, string>): void {
+  const { core, tell } = context;
+  const levels = new Map<string, Level>();
+  const printLevel = ({ clusterId, name, level, worstFinding }: ClusterSummary): void => {
+    if (levels.get(clusterId) === level) return;
+    levels.set(clusterId, level);
+    const why = worstFinding === null ? "" : tell(saidOf(worstFinding, hasMessage));
+    printEvent(context, "level", `[${level}] ${name}: ${why}`, {
+      cluster: name,
+      level,
+      finding: worstFinding?.code ?? null,
+    });
+  };
+  const printUpcoming = ({ clusterId, upcoming }: EventPayload<"automatic:changed">): void => {
+    if (upcoming === null) return;
+    const { action, target, heldBy, mode, startsAt } = upcoming;
+    const afterMs = Math.max(0, Math.round((startsAt - Date.now()) / 1_000)) * 1_000;
+    const cluster = names.get(clusterId) ?? "";
+    const print = (event: string, text: string): void => printEvent(context, event, text, { cluster, action, target });
+    const act = describeAction(tell, upcoming);
+    if (heldBy !== null) print("waits", `[waits] ${cluster}: ${act}: ${tell(heldBy)}`);
+    else if (mode === "dry-run") print("dry-run", `[dry run] ${cluster}: ${act}`);
+    else
+      print(
+        "upcoming",
+        `${cluster}: ${tell(sentence("request/by-itself-soon", { act: `${action}.on`, target, afterMs }))}`,
+      );
+  };
+  const printRun = (run: RunRecord): void => {
+    const { clusterName: cluster, state, endedAt, verdict, acts } = run;
+    if (endedAt === null || acts.at(-1)?.kind === "acknowledged") return;
+    const why = state === "done" || verdict === null ? "" : `: ${tell(verdict)}`;
+    const details = { cluster, run: toRunSummary(context, run) };
+    printEvent(context, "run", `[${state}] ${cluster}: ${describeAction(tell, run)}${why}`, details);
+  };
+  const printUrgent = ({ isUrgent, title, body }: EventPayload<"alarm:raised">): void => {
+    if (isUrgent === true) printEvent(context, "urgent", `[urgent] ${title}: ${body}`, { cluster: title });
+  };
+  core.onEvent((name, payload) => {
+    if (name === "fleet:changed") (payload as ClusterSummary[]).forEach((row) => names.set(row.clusterId, row.name));
+    if (name === "cluster:changed") printLevel(payload as ClusterSummary);
+    if (name === "automatic:changed") printUpcoming(payload as EventPayload<"automatic:changed">);
+    if (name === "run:changed") printRun(payload as RunRecord);
+    if (name === "alarm:raised") printUrgent(payload as EventPayload<"alarm:raised">);
+    if (name === "damage:changed") printNotices(context, payload as Damage[]);
+  });
+}
