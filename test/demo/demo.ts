@@ -9,10 +9,16 @@ import type { Gives, RequestName, Takes } from "../../contract/channels";
 import { provideDisplay } from "../setup/display";
 import { electronProgram } from "../setup/electron-runtime.mjs";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../lab/embedded/embedded-cluster";
+import { describeMissingPostgres, providePostgres } from "../lab/embedded/install-postgres";
 import { walkMainJob } from "./walk";
 
 /** Opens the app on a real cluster that exists as long as the app is open. */
 async function demo(): Promise<void> {
+  if (!providePostgres()) {
+    console.error(`The demo cannot start: ${describeMissingPostgres()}`);
+    process.exitCode = 1;
+    return;
+  }
   console.log("Starting three PostgreSQL servers, each behind its own SSH server on this machine.");
   const lab = await startEmbeddedCluster();
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-demo-"));

@@ -7,8 +7,10 @@ import { promisify } from "node:util";
 import pg from "pg";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { canMakeAccounts, makeAccount } from "../ssh/accounts";
-import type { BinariesChoice } from "./embedded/binaries";
+import { isDebian } from "../setup/debian.mjs";
+import { findBinaries } from "./embedded/binaries";
 import { startEmbeddedCluster, whatIsMissing, type EmbeddedCluster } from "./embedded/embedded-cluster";
+import { hasMicromamba, installCondaPostgres, unpackDebianPostgres } from "./embedded/install-postgres";
 import { serverOf } from "./embedded/postmaster";
 
 const runFile = promisify(execFile);
@@ -32,16 +34,23 @@ async function until(isSo: () => boolean, what: string): Promise<void> {
   throw new Error(`${what} did not come to be within 20 s`);
 }
 
-for (const binaries of ["npm", "debian"] satisfies BinariesChoice[]) {
-  const missing = whatIsMissing(binaries);
+const sources = [
+  { binaries: "installed", missing: findBinaries("installed") === null ? "PostgreSQL is not installed" : null },
+  { binaries: "debian", missing: isDebian() ? null : "this is not Debian", install: unpackDebianPostgres },
+  { binaries: "conda", missing: hasMicromamba() ? null : "there is no micromamba", install: installCondaPostgres },
+] as const;
+
+for (const source of sources) {
+  const { binaries, missing } = source;
 
   describe.skipIf(missing !== null && !inCi)(
     `embedded cluster of ${binaries} binaries${missing === null ? "" : ` (skipped: ${missing})`}`,
     () => {
       let cluster: EmbeddedCluster;
       beforeAll(async () => {
+        if ("install" in source && findBinaries(binaries) === null) source.install();
         cluster = await startEmbeddedCluster({ binaries });
-      }, 60_000);
+      }, 600_000);
       afterAll(async () => cluster.stop());
 
       it("has one primary that both standbys stream from", async () => {

@@ -3,6 +3,7 @@ import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, writeFileSyn
 import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { findUnpacked, useUnpackedTools } from "../setup/unpacked-tools.mjs";
 
 export interface SshdOptions {
   /** A directory of this server's own; made when missing. Keys, config and log go there. */
@@ -36,7 +37,11 @@ export interface Sshd {
   stop(): Promise<void>;
 }
 
-const sshdPath = ["/usr/sbin/sshd", "/usr/local/sbin/sshd", "/usr/bin/sshd"].find(existsSync) ?? null;
+// ssh-keygen and ps may be unpacked too.
+useUnpackedTools();
+
+const sshdPath =
+  ["/usr/sbin/sshd", "/usr/local/sbin/sshd", "/usr/bin/sshd"].find(existsSync) ?? findUnpacked("/usr/sbin/sshd");
 
 /** Where the system's OpenSSH server is, or null when this machine has none. */
 export function systemSshd(): string | null {
@@ -101,6 +106,7 @@ function writeConfig(options: SshdOptions, hostKeyPaths: readonly string[]): str
     `Port ${options.port}`,
     ...hostKeyPaths.map((path) => `HostKey ${path}`),
     `AuthorizedKeysFile ${keysPath}`,
+    ...listUnpackedHelpers(),
     "PidFile none",
     "UsePAM no",
     "StrictModes no",
@@ -114,6 +120,15 @@ function writeConfig(options: SshdOptions, hostKeyPaths: readonly string[]): str
   const path = join(options.directory, "sshd_config");
   writeFileSync(path, `${lines.join("\n")}\n`);
   return path;
+}
+
+/** Since OpenSSH 9.8 sshd starts helper programs, and an unpacked sshd would look for them under /usr. */
+function listUnpackedHelpers(): readonly string[] {
+  if (sshdPath !== findUnpacked("/usr/sbin/sshd")) return [];
+  return Object.entries({ SshdSessionPath: "sshd-session", SshdAuthPath: "sshd-auth" }).flatMap(([option, name]) => {
+    const path = findUnpacked(`/usr/lib/openssh/${name}`);
+    return path === null ? [] : [`${option} "${path}"`];
+  });
 }
 
 function giveTo(account: { uid: number; gid: number }, paths: readonly string[]): void {

@@ -80,8 +80,8 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
   }
 
   it("reads PostgreSQL whose pg_hba.conf has only hostssl, with a password that was asked for once", async () => {
-    const binaries = findBinaries("npm");
-    if (binaries === null) throw new Error("the PostgreSQL of the packages is missing");
+    const binaries = findBinaries();
+    if (binaries === null) throw new Error("PostgreSQL is missing");
     const data = join(ssh.directory, "pg", "data");
     const at = (file: string): string => join(ssh.directory, "pg", file);
     mkdirSync(at(""));

@@ -3,9 +3,11 @@
 import { spawn } from "node:child_process";
 import { electronProgram } from "./electron-runtime.mjs";
 
+// First, because it can add to the environment.
+const electron = electronProgram();
 const root = process.getuid?.() === 0;
 const child = spawn("npx", ["electron-vite", "dev", "--watch", ...process.argv.slice(2)], {
   stdio: "inherit",
-  env: { ...process.env, ELECTRON_EXEC_PATH: electronProgram(), ...(root && { NO_SANDBOX: "1" }) },
+  env: { ...process.env, ELECTRON_EXEC_PATH: electron, ...(root && { NO_SANDBOX: "1" }) },
 });
 child.once("exit", (code) => process.exit(code ?? 1));

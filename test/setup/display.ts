@@ -1,9 +1,16 @@
 import { spawn } from "node:child_process";
+import { dirname } from "node:path";
+import { findUnpacked } from "./unpacked-tools.mjs";
 
 /** Where there is no display, starts a virtual one; gives what ends it. */
 export async function provideDisplay(): Promise<(() => void) | undefined> {
   if (process.platform !== "linux" || process.env.DISPLAY !== undefined) return undefined;
-  const server = spawn("Xvfb", ["-displayfd", "3", "-screen", "0", "1440x900x24", "-nolisten", "tcp"], {
+  const xvfb = findUnpacked("/usr/bin/Xvfb");
+  const keymaps = findUnpacked("/usr/share/X11/xkb/rules");
+  const args = ["-displayfd", "3", "-screen", "0", "1440x900x24", "-nolisten", "tcp"];
+  const server = spawn(xvfb ?? "Xvfb", [...args, ...(keymaps === null ? [] : ["-xkbdir", dirname(keymaps)])], {
+    // An unpacked Xvfb looks for xkbcomp in its working directory.
+    cwd: xvfb === null ? undefined : dirname(xvfb),
     stdio: ["ignore", "ignore", "ignore", "pipe"],
   });
   const number = await new Promise<string>((resolve, reject) => {

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
+import { useUnpackedTools } from "./unpacked-tools.mjs";
 
 /** An Electron that comes inside an npm package, for machines on which Electron's own download is refused. Never part of a release. */
 const substitute = {
@@ -16,6 +17,7 @@ const directory = join(cache, `electron-${substitute.version}`);
 
 /** The path of an Electron program that runs here: the declared one, else the substitute, fetched once. */
 export function electronProgram() {
+  useUnpackedTools();
   return declaredProgram() ?? substituteProgram();
 }
 

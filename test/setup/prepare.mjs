@@ -2,8 +2,10 @@
 // Installs the npm packages and the named groups of Debian packages, if they are missing. Needs only Node.
 //   prepare.mjs [GROUP...]
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { formatInstallLine, installPackages, isDebian, isInstalled } from "./debian.mjs";
+import { unpackTools } from "./unpacked-tools.mjs";
 
 /** Debian packages by what they are for. */
 const packages = {
@@ -24,8 +26,10 @@ const packages = {
     "fonts-dejavu-core",
     "fonts-noto-cjk",
   ],
+  // The demo has an SSH server of its own for a machine without sshd.
+  ssh: ["openssh-client", "procps", "util-linux"],
   tests: ["openssh-server", "openssh-client", "putty-tools", "libpam-oath", "procps", "util-linux"],
-  // On a person's machine a database server is not installed for a test; that test then says that it was skipped.
+  // Only CI installs these. Elsewhere a test that lacks one is skipped and says why.
   ci: [
     ...["postgresql", "ansible-core", "sudo", "zsh", "mksh", "fish", "tcsh", "busybox", "gnome-keyring", "dbus"],
     ...["redis-server", "krb5-kdc", "krb5-admin-server", "krb5-user"],
@@ -55,36 +59,20 @@ function installSystemPackages(wanted) {
   if (!isDebian()) return;
   const missing = wanted.filter((name) => !isInstalled(name));
   if (missing.length === 0) return;
-  const install = ["install", "-y", "-q", "--no-install-recommends", ...missing];
-  if (process.getuid?.() !== 0) {
-    console.log(
-      `These system packages are missing: ${missing.join(" ")}\nInstall them with: sudo apt-get ${install.join(" ")}`,
-    );
-    return;
-  }
-  console.log(`Installing system packages: ${missing.join(" ")}`);
-  // RUNLEVEL=1 keeps a server that is installed for its program from being started as a service.
-  const options = {
-    stdio: ["ignore", "ignore", "inherit"],
-    env: { ...process.env, RUNLEVEL: "1", DEBIAN_FRONTEND: "noninteractive" },
-  };
-  execFileSync("apt-get", ["update", "-q"], options);
-  execFileSync("apt-get", install, options);
+  if (process.getuid?.() === 0) return installPackages(missing);
+  // The window and sshd also run from unpacked packages. Both groups are unpacked together, so that one directory serves every command.
+  const unpackable = [...packages.app, ...packages.tests].filter((name) => !isInstalled(name));
+  const isUnpacked = missing.some((name) => unpackable.includes(name)) && tryToUnpack(unpackable);
+  const left = missing.filter((name) => !isUnpacked || !unpackable.includes(name));
+  if (left.length > 0) console.log(`Some system packages are missing. Install them with: ${formatInstallLine(left)}`);
 }
 
-function isDebian() {
-  return existsSync("/etc/os-release") && /^ID(_LIKE)?=.*debian/m.test(readFileSync("/etc/os-release", "utf8"));
-}
-
-function isInstalled(name) {
+function tryToUnpack(names) {
   try {
-    const status = execFileSync("dpkg-query", ["-W", "-f", "${Status}", name], {
-      encoding: "utf8",
-      stdio: ["ignore", "pipe", "ignore"],
-    });
-    return status.includes("install ok installed");
-  } catch {
-    // dpkg-query ends with 1 for a package it has never heard of.
+    unpackTools(names);
+    return true;
+  } catch (error) {
+    console.error(`The packages could not be unpacked: ${error.message}`);
     return false;
   }
 }

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { Argument, Command, Option } from "commander";
 import { engines } from "../../main/engine/registry";
+import { providePostgres } from "../lab/embedded/install-postgres";
 import { checkEnginesPage } from "./depth/held-against-page";
 import { forgetShown } from "./depth/recordings-file";
 import { addOutcomes, evaluateCheck, failSkipped, type Outcome } from "./tiers/outcome";
@@ -48,6 +49,7 @@ async function makePlan(): Promise<Plan> {
   if (engine !== undefined && tier !== "lab") throw new Error(`To test one engine, run: npm run test:lab ${engine}`);
   if (tier !== "ci" && (options.commit ?? options.share ?? options.only) !== undefined)
     throw new Error("--commit, --share and --only are options of .ci/run.");
+  if (tier !== "lab" && options.list !== true) providePostgres();
   const plan = await planTier(engines.map(({ id }) => id));
   return options.stage === undefined ? plan : narrowPlan(plan, options.stage);
 }

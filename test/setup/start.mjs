@@ -8,6 +8,8 @@ import { electronProgram } from "./electron-runtime.mjs";
 
 const directoryOfLabs = "/run/evenkeel-lab";
 
+// First, because it can add to the environment.
+const electron = electronProgram();
 const environment = { ...process.env };
 const labs = environment.EVENKEEL_SSH_CONFIG === undefined ? labsOfThisCheckout() : [];
 if (labs.length > 0) {
@@ -20,7 +22,7 @@ if (labs.length > 0) {
 
 // Chromium's sandbox refuses root; this is for development, an installed app is never started so.
 const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-const child = spawn(electronProgram(), [".", ...root, ...process.argv.slice(2)], {
+const child = spawn(electron, [".", ...root, ...process.argv.slice(2)], {
   stdio: "inherit",
   env: environment,
 });

@@ -39,8 +39,9 @@ export function whatIsSkipped(isLabOnly: boolean): readonly SkippedTests[] {
 /** Null if the app can open a window here, on a real or a virtual display. */
 export function whyNoWindow(): string | null {
   if (process.platform !== "linux") return null;
+  const electron = electronProgram();
   if (process.env.DISPLAY === undefined && lacks("Xvfb") !== null) return "there is no display and no Xvfb";
-  const { stdout } = spawnSync("ldd", [electronProgram()], { encoding: "utf8" });
+  const { stdout } = spawnSync("ldd", [electron], { encoding: "utf8" });
   const missing = [...stdout.matchAll(/(\S+) => not found/g)].map(([, library]) => library);
   return missing.length === 0 ? null : `Electron needs ${missing.join(", ")}`;
 }

@@ -1,4 +1,6 @@
 // Turns a tier and its options into the phases to run.
+import { whatIsMissing } from "../../lab/embedded/embedded-cluster";
+import { systemSshd } from "../../lab/sshd";
 import { findLabSpecs } from "../test-files";
 import { whyNoWindow } from "../what-is-skipped";
 import { findStaleCoreRows } from "./core-scenarios";
@@ -20,13 +22,25 @@ export interface Plan {
 }
 
 export function planDefault(unit = stages.unit): Plan {
-  const why = whyNoWindow();
+  const { stage, skipped } = chooseMainJob();
   return {
-    phases: [[[...stages.checks, stages.build, unit, why === null ? stages.mainJob : stages.mainJobWithoutWindow]]],
+    phases: [[[...stages.checks, stages.build, unit, ...stage]]],
     all: [],
     selected: [],
     summary: [],
-    outcomes: why === null ? [] : [countSkipped(`the main job in the real window; it runs without one (${why})`)],
+    outcomes: skipped.map(countSkipped),
+  };
+}
+
+function chooseMainJob(): { readonly stage: readonly stages.Stage[]; readonly skipped: readonly string[] } {
+  const noPostgres = whatIsMissing();
+  if (noPostgres !== null) return { stage: [], skipped: [`the main job (${noPostgres})`] };
+  const noSshd = systemSshd() === null ? ["the main job over OpenSSH; it uses a stand-in (there is no sshd)"] : [];
+  const noWindow = whyNoWindow();
+  if (noWindow === null) return { stage: [stages.mainJob], skipped: noSshd };
+  return {
+    stage: [stages.mainJobWithoutWindow],
+    skipped: [...noSshd, `the main job in the real window; it runs without one (${noWindow})`],
   };
 }
 

@@ -1,0 +1,125 @@
+// Gets Debian packages: installed with apt as root, otherwise unpacked into a directory. Needs only Node, because it runs before `npm ci`.
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+
+const aptDirectory = resolve(import.meta.dirname, "../../.cache/apt");
+
+/** Dependencies that are large and that nothing here loads: the JIT and 3D compilers, icons, interpreters and the init system. */
+const unneeded = /llvm|libz3|mesa-dri|icon-theme|perl|^python|^systemd|^locales$/;
+
+export function isDebian() {
+  return existsSync("/etc/os-release") && /^ID(_LIKE)?=.*debian/m.test(readFileSync("/etc/os-release", "utf8"));
+}
+
+export function isInstalled(name) {
+  // Debian 13 and Ubuntu 24.04 added "t64" to the names of many libraries.
+  const { stdout } = spawnSync("dpkg-query", ["-W", "-f", "${Status}\n", name, `${name}t64`], { encoding: "utf8" });
+  return stdout?.includes("install ok installed") === true;
+}
+
+export function formatInstallLine(names) {
+  return `sudo apt-get install --no-install-recommends ${names.join(" ")}`;
+}
+
+/** Needs root. */
+export function installPackages(names) {
+  console.log(`Installing system packages: ${names.join(" ")}`);
+  // RUNLEVEL=1 keeps a server that is installed for its program from being started as a service.
+  const options = {
+    stdio: ["ignore", "ignore", "inherit"],
+    env: { ...process.env, RUNLEVEL: "1", DEBIAN_FRONTEND: "noninteractive" },
+  };
+  execFileSync("apt-get", ["update", "-q"], options);
+  // Without this setting the package would create a PostgreSQL server that starts at every boot.
+  const setting = "/etc/postgresql-common/createcluster.d/evenkeel.conf";
+  const hasPostgres = names.includes("postgresql");
+  if (hasPostgres) {
+    mkdirSync(resolve(setting, ".."), { recursive: true });
+    writeFileSync(setting, "create_main_cluster = false\n");
+  }
+  try {
+    execFileSync("apt-get", ["install", "-y", "-q", "--no-install-recommends", ...names], options);
+  } finally {
+    if (hasPostgres) rmSync(setting);
+  }
+}
+
+/** Whether `unpackPackages` finished in this directory, for these packages. The programs hold its path, so a moved directory does not count. */
+export function isUnpacked(directory, names) {
+  const stamp = join(directory, "unpacked.json");
+  if (!existsSync(stamp)) return false;
+  const unpacked = JSON.parse(readFileSync(stamp, "utf8"));
+  return unpacked.directory === directory && names.every((name) => unpacked.names.includes(name));
+}
+
+/**
+ * Unpacks packages, and the dependencies that this machine lacks, into `directory`. Needs no root. apt verifies the downloads as it does
+ * for an installation. `include` matches dependencies to unpack even if they are installed; `adjust` runs before the result counts as done.
+ */
+export function unpackPackages(directory, names, { include = /^$/, adjust = () => undefined } = {}) {
+  console.log(`Unpacking Debian packages into ${directory}: ${names.join(" ")}`);
+  const downloads = join(directory, "downloads");
+  rmSync(directory, { recursive: true, force: true });
+  for (const path of [downloads, join(aptDirectory, "lists/partial"), join(aptDirectory, "archives/partial")])
+    mkdirSync(path, { recursive: true });
+  runApt("apt-get", ["update", "-q"]);
+  const dependencies = [
+    ...runApt("apt-cache", ["depends", "--recurse", "--important", ...names]).matchAll(/^\w\S*$/gm),
+  ];
+  const wanted = new Set([
+    "patchelf",
+    ...listMissing([...names, "patchelf"]).filter((name) => !unneeded.test(name)),
+    ...dependencies.map(([name]) => name).filter((name) => include.test(name)),
+  ]);
+  runApt("apt-get", ["download", "-q", ...wanted], downloads);
+  for (const file of readdirSync(downloads)) execFileSync("dpkg-deb", ["--extract", join(downloads, file), directory]);
+  rmSync(downloads, { recursive: true });
+  linkToUnpackedLibraries(directory);
+  adjust();
+  writeFileSync(join(directory, "unpacked.json"), JSON.stringify({ directory, names }));
+}
+
+export function listLibraryDirectories(directory) {
+  return ["usr/lib", "lib"]
+    .map((path) => join(directory, path))
+    .filter((path) => existsSync(path))
+    .flatMap((path) => readdirSync(path).flatMap((name) => (name.includes("-linux-") ? [join(path, name)] : [])));
+}
+
+/** Runs apt with package lists of its own: a fresh machine has none, and only root can update the system's. */
+function runApt(program, args, cwd = aptDirectory) {
+  const options = [`Dir::State::Lists=${aptDirectory}/lists`, `Dir::Cache=${aptDirectory}`, "APT::Sandbox::User=root"];
+  return execFileSync(program, [...options.flatMap((option) => ["-o", option]), ...args], {
+    cwd,
+    encoding: "utf8",
+    stdio: "pipe",
+    maxBuffer: 64 << 20,
+    env: { ...process.env, LC_ALL: "C" },
+  });
+}
+
+// Inst libpq5 (15.18-0+deb12u1 Debian:12.13/oldstable [amd64])
+// Inst libc6 [2.36-9] (2.36-9+deb12u13 Debian:12.13/oldstable [amd64])
+function listMissing(names) {
+  const plan = runApt("apt-get", ["install", "--simulate", "--no-install-recommends", ...names]);
+  // Upgrades (the second line) are left out. A second libc next to the system's loader would break every program.
+  return [...plan.matchAll(/^Inst (\S+) \(/gm)].map(([, name]) => name);
+}
+
+/** Evenkeel starts pg_ctl over SSH, where no LD_LIBRARY_PATH arrives, so each program gets the library path written into it. */
+function linkToUnpackedLibraries(directory) {
+  const libraries = listLibraryDirectories(directory).join(":");
+  const patchelf = join(directory, "usr/bin/patchelf");
+  const programs = readdirSync(directory, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name))
+    .filter(
+      (path) =>
+        path !== patchelf && /^\/(usr\/)?(s?bin|lib\/(postgresql|openssh))\//.test(path.slice(directory.length)),
+    )
+    .filter((path) => readFileSync(path).subarray(0, 4).toString("latin1") === "\u007fELF");
+  // Unlike RUNPATH, RPATH also applies to the libraries that a library needs.
+  if (libraries !== "")
+    for (const program of programs) execFileSync(patchelf, ["--force-rpath", "--set-rpath", libraries, program]);
+}
