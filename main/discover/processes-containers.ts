@@ -167,7 +167,11 @@ function describeContainer(process: ListedProcess, listing: Listing, inspected: 
       canUpdatePolicy: false,
       isRemovedOnStop: false,
       composeProject: "",
-      mounts: [],
+      // Without a runtime to ask, a mount counts if the host has the same file under the mount's root or under the same path.
+      mounts: process.all("volume").map((line) => {
+        const [mode, source = "", destination = ""] = line.split(" ");
+        return { source, destination, isWritable: mode === "rw" };
+      }),
       networkMode: "",
       address:
         process.all("address").find((one) => !one.startsWith("127.") && !listing.hostAddresses.includes(one)) ?? "",

@@ -29,7 +29,9 @@ variables() { while IFS= read -r line; do name=\${line%%=*}
  case $line in ${secretValues}|*://*:*@*) echo "required $name";; *) printf 'variable %s\\n' "$line";; esac
 done; }
 mounts() { while read -r _ _ _ root point options _; do case $root in /|/proc*|/sys*) continue;; esac
- case $point in /proc*|/sys*|/dev*) ;; *) printf 'mount %s %s %s\\n' "\${options%%,*}" "$root" "$point";; esac; done; }
+ case $point in /proc*|/sys*|/dev*) ;; *) printf 'mount %s %s %s\\n' "\${options%%,*}" "$root" "$point"
+  for source in "$root" "$point"; do [ "$source" -ef "$p/root$point" ] && printf 'volume %s %s %s\\n' "\${options%%,*}" "$source" "$point" && break; done;;
+ esac; done; }
 addresses() { sed -n '/32 host LOCAL/{x;s/.* /address /p;};h' "$1/net/fib_trie" | sort -u; }
 { sed 's/^/own-cgroup /' /proc/self/cgroup; addresses /proc/self | sed 's/^/own-/'; } 2>/dev/null
 for p in /proc/[0-9]*; do

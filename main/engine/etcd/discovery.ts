@@ -4,9 +4,12 @@ import type { NodeAccess } from "../../ssh/access";
 import type { Discovery, DiscoveryAsk, HostProcess, Discovered } from "../engine";
 import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
+import { dialAddress, hostPath } from "../shared/control/container";
+import { processPath, runElevated } from "../shared/control/host-access";
+import { plainControl } from "../shared/control/launch";
 import { foundTogether } from "../shared/found-together";
 import { isLoopback } from "../shared/loopback";
-import { controlText } from "../shared/service-control";
+import { controlText, type ServiceControl } from "../shared/service-control";
 import { givenTls, type TlsSettings } from "../shared/tls";
 import { parseMembers, parseStatus, type ListedMember } from "./probes";
 import { gateway, loginOf, type EtcdSite } from "./settings";
@@ -28,19 +31,22 @@ const wantedKeys = {
   sections: ["client-transport-security"],
 };
 
+/** No other variable leaves the host: images set ETCD_ROOT_PASSWORD, for example. */
+const wantedVariables = wantedKeys.values.map((name) => name.toUpperCase().replaceAll("-", "_")).join("|");
+
 /**
  * How a process was told its settings, beyond its arguments: the environment where it may be read, else what its unit gives it, and the
  * file named on the command line.
  */
 const configureScript = `
 pid=$1 unit=$2 file=$3
-if [ -r "/proc/$pid/environ" ]; then tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n 's/^ETCD_/environment ETCD_/p'
+{ if [ -r "/proc/$pid/environ" ]; then tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n 's/^ETCD_/environment ETCD_/p'
 elif [ "$unit" ]; then
  systemctl show -p Environment --value "$unit" | tr ' ' '\\n' | sed -n 's/^ETCD_/environment ETCD_/p'
  systemctl show -p EnvironmentFiles --value "$unit" | sed 's/ (ignore.*//' | while read -r one; do
   sed -n "s/^\\(ETCD_[A-Z0-9_]*\\)=[\\"']\\{0,1\\}\\([^\\"']*\\)[\\"']\\{0,1\\}$/environment \\1=\\2/p" "$one"
  done
-else echo closed; fi
+else echo closed; fi; } | grep -E '^(closed$|environment ETCD_(${wantedVariables})=)'
 [ -z "$file" ] || ${buildYamlFilter("file", wantedKeys)} <"$file" || echo unread
 exit 0
 `.trim();
@@ -105,16 +111,38 @@ export const etcdDiscovery: Discovery = {
   },
 };
 
+/** Reads as the login, and through sudo if the login cannot. */
+async function readConfigured(
+  access: NodeAccess,
+  process: HostProcess,
+): Promise<{ readonly configured: Configured; readonly problems: Sentence[] }> {
+  const { service, pid } = process;
+  const file = processPath(process, argumentsOf(process.argv).get("config-file") ?? "");
+  const unit = service.kind === "systemd" && service.user === undefined ? service.unit : "";
+  const argv = ["/bin/sh", "-c", configureScript, "sh", String(pid), unit, file] as const;
+  const limits = { deadlineMs: 15_000, maxBytes: 1 << 18 };
+  const asLogin = await access.run({ argv }, limits);
+  const first = parseConfigured(process.argv, asLogin.stdout);
+  if (first.isWhole && !asLogin.stderr.includes("Permission denied")) return { configured: first, problems: [] };
+  const { output, problem } = await runElevated(access, argv, limits);
+  const configured = parseConfigured(process.argv, output.stdout);
+  const closed = [sentence("etcd/settings-closed", { node: access.node }), ...(problem === null ? [] : [problem])];
+  return { configured, problems: configured.isWhole ? [] : closed };
+}
+
+/** The cluster token is a name, not a secret, but `--initial-cluster-token=NAME` would be redacted as one. */
+function findControl(process: HostProcess): ServiceControl {
+  const isToken = (word: string): boolean => /^--?(initial-cluster|auth)-token=/.test(word);
+  const [program = "etcd", ...words] = process.argv;
+  if (!words.some(isToken)) return process.service;
+  return plainControl(process, {
+    argv: [program, ...words.flatMap((word) => (isToken(word) ? word.split(/=(.*)/s, 2) : word))],
+    match: words.map((word) => (isToken(word) ? "\0" : word)).join("").split("\0").filter((part) => part !== ""),
+  });
+}
+
 async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProcess): Promise<Discovered> {
-  const { service, pid, argv } = process;
-  const file = argumentsOf(argv).get("config-file") ?? "";
-  const unit = service.kind === "systemd" ? service.unit : "";
-  const output = await access.run(
-    { argv: ["/bin/sh", "-c", configureScript, "sh", String(pid), unit, absolute(file, process)] },
-    { deadlineMs: 15_000, maxBytes: 1 << 18 },
-  );
-  const configured = parseConfigured(argv, output.stdout);
-  const problems: Sentence[] = configured.isWhole ? [] : [sentence("etcd/settings-closed", { node: access.node })];
+  const { configured, problems } = await readConfigured(access, process);
   const settings = settingsOf(ask, process, configured, access.node);
   const site: EtcdSite = { member: "", node: access.node, settings };
   const cluster = configured.setting("initial-cluster") ?? "";
@@ -157,7 +185,9 @@ function certificateOf(ask: DiscoveryAsk, configured: Configured, process: HostP
   const isWanted = configured.setting("client-cert-auth") === "true" || configured.setting("trusted-ca-file") !== null;
   const [certFile, keyFile] = ["cert-file", "key-file"].map((name) => configured.setting(name) ?? "");
   if (given.certFile !== "" || !isWanted || !certFile || !keyFile) return given;
-  return { ...given, certFile: `host:${absolute(certFile, process)}`, keyFile: `host:${absolute(keyFile, process)}` };
+  // A file that is on no volume can only be read through the process, until the container is restarted.
+  const locate = (file: string): string => `host:${hostPath(process.service, absolute(file, process)) ?? processPath(process, file)}`;
+  return { ...given, certFile: locate(certFile), keyFile: locate(keyFile) };
 }
 
 function settingsOf(
@@ -167,23 +197,28 @@ function settingsOf(
   node: string,
 ): EtcdSite["settings"] {
   const listens = urlsOf(configured.setting("listen-client-urls") ?? "http://localhost:2379");
-  const chosen = listens.find(({ hostname }) => isLoopback(hostname)) ?? listens[0];
+  // The host cannot reach the loopback of a container that has its own network.
+  const hasOwnNetwork = (process.container?.address ?? "") !== "";
+  const chosen = listens.find(({ hostname }) => isLoopback(hostname) !== hasOwnNetwork) ?? listens[0];
+  const client = dialAddress(process.service, dialled(chosen?.hostname ?? "127.0.0.1"), Number(chosen?.port || "2379"));
   const metrics = urlsOf(configured.setting("listen-metrics-urls") ?? "").find(({ protocol }) => protocol === "http:");
   const name = configured.setting("name") ?? "default";
+  const measured = dialAddress(process.service, dialled(metrics?.hostname ?? ""), Number(metrics?.port || "0"));
+  const isMeasurable = !hasOwnNetwork || (measured.host === client.host && !isLoopback(metrics?.hostname ?? ""));
   return {
-    host: dialled(chosen?.hostname ?? "127.0.0.1"),
-    port: Number(chosen?.port || "2379"),
+    ...client,
     ...certificateOf(ask, configured, process),
     tls: chosen?.protocol === "https:",
     user: ask.given.user,
-    metricsPort: Number(metrics?.port || "0"),
+    metricsPort: isMeasurable ? measured.port : 0,
     name: name === "%H" ? node : name,
     peerUrl: configured.setting("initial-advertise-peer-urls")?.split(",")[0] ?? "",
     dataDirectory: absolute(configured.setting("data-dir") ?? `${name}.etcd`, process),
     walDirectory: absolute(configured.setting("wal-dir") ?? "", process),
     account: process.account === "" ? "etcd" : process.account,
-    control: controlText(process.service),
+    control: controlText(findControl(process)),
     configuredBy: configured.by,
+    hasClusterArguments: ["initial-cluster", "initial-cluster-state"].some((flag) => argumentsOf(process.argv).has(flag)),
     logFile: process.outputFile,
   };
 }

@@ -1,4 +1,6 @@
 import type { EngineLogs } from "../engine";
+import { hostPath } from "../shared/control/container";
+import { controlLogSources } from "../shared/control/logs";
 import { controlOf } from "../shared/service-control";
 import type { etcdSettings } from "./settings";
 
@@ -11,11 +13,8 @@ import type { etcdSettings } from "./settings";
  */
 export const etcdLogs: EngineLogs<typeof etcdSettings> = {
   sources: ({ settings }) => {
-    const control = controlOf(settings.control);
-    return [
-      ...(control?.kind === "systemd" ? [{ kind: "journal", unit: control.unit } as const] : []),
-      ...(settings.logFile === "" ? [] : [{ kind: "file", path: settings.logFile } as const]),
-    ];
+    const path = settings.logFile === "" ? null : hostPath(controlOf(settings.control), settings.logFile);
+    return [...controlLogSources(settings.control), ...(path === null ? [] : [{ kind: "file", path } as const])];
   },
   timeOf: (line) => {
     const found = /"ts":"([^"]+)"|^(\d{4}-\d\d-\d\d[ T][\d:.]+(?:Z|[+-]\d\d:?\d\d)?)/.exec(line);

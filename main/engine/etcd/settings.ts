@@ -1,5 +1,7 @@
 import type { HttpCall, HttpLogin } from "../../probe/probe";
 import type { SettingFields, Site } from "../engine";
+import { hostPath } from "../shared/control/container";
+import { controlOf } from "../shared/service-control";
 import { tlsOf, tlsSettings } from "../shared/tls";
 
 /** What is known of one member; discovery fills it in. */
@@ -24,20 +26,23 @@ export const etcdSettings = {
   control: { kind: "text", default: "" },
   /** How it is told its settings: `arguments`, `environment` or `file`. */
   configuredBy: { kind: "text", default: "environment" },
+  /** Its command line has `--initial-cluster` or `--initial-cluster-state`, which the environment cannot override. */
+  hasClusterArguments: { kind: "flag", default: false },
   logFile: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
 export type EtcdSite = Site<typeof etcdSettings>;
 
-/** Without a slash behind it, so that a name made from it lies beside it; empty where it is not known. */
+/** The path on the host, without a trailing slash. Empty if it is not known, or inside a container and on no volume. */
 export function dataDirectoryOf({ settings }: EtcdSite): string {
-  return settings.dataDirectory.replace(/\/+$/, "");
+  const directory = settings.dataDirectory.replace(/\/+$/, "");
+  return directory === "" ? "" : (hostPath(controlOf(settings.control), directory) ?? "");
 }
 
 /** Null where it lies in the data directory, and gets another name with that. */
 export function walDirectoryElsewhere(site: EtcdSite): string | null {
   const wal = site.settings.walDirectory.replace(/\/+$/, "");
-  const data = dataDirectoryOf(site);
+  const data = site.settings.dataDirectory.replace(/\/+$/, "");
   const isInside = wal === data || (wal.startsWith(`${data}/`) && !wal.includes("/.."));
   return wal === "" || isInside ? null : wal;
 }

@@ -2,6 +2,8 @@ import { sentence, type Sentence } from "../../../contract/sentence";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovery, DiscoveryAsk, HostProcess, Discovered } from "../engine";
 import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
+import { dialAddress } from "../shared/control/container";
+import { processPath, runElevated } from "../shared/control/host-access";
 import { foundTogether } from "../shared/found-together";
 import { dialled, isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
@@ -9,6 +11,7 @@ import { givenTls } from "../shared/tls";
 import { parseConf, parseSrvr } from "./probes";
 import { serversIn, type ListedServer } from "./server-lines";
 import { wordCall, zookeeperSettings, type ZookeeperSite } from "./settings";
+import { findServerControl } from "./start-script";
 
 /** The main classes of a server of an ensemble and of one that stands alone. */
 const mainClass = /^org\.apache\.zookeeper\.server\.(?:quorum\.QuorumPeerMain|ZooKeeperServerMain)$/;
@@ -30,15 +33,18 @@ const wantedSettings = [
 
 /** The configuration file, the one it names for the servers, and the server's own number. */
 const configureScript = `
-file=$1
+root=$1 cwd=$2
+locate() { case $1 in /*) echo "$root$1";; *) echo "$cwd/$1";; esac; }
+file=$(locate "$3")
 filter() { ${buildPropertiesFilter("line", wantedSettings)} <"$1"; }
 path() {
   filter "$file" | sed -e :a -e '/\\\\$/{N;s/\\\\\\nline //;ba' -e '}' | sed -n "s/^line $1[=: \t][=: \t]*//p" | tail -n 1 | sed 's/[[:space:]]*$//; s/\\\\//g'
 }
 filter "$file" || echo closed
 next=$(path dynamicConfigFile)
-[ -z "$next" ] || filter "$next" || echo closed
-id=; read -r id <"$(path dataDir)/myid"; [ -z "$id" ] || echo "myid $id"
+[ -z "$next" ] || filter "$(locate "$next")" || echo closed
+data=$(locate "$(path dataDir)"); id=; read -r id <"$data/myid"; [ -z "$id" ] || echo "myid $id"
+[ "$id" ] || { [ -x "$data" ] && [ ! -e "$data/myid" ]; } || echo "data-closed"
 exit 0
 `.trim();
 
@@ -88,20 +94,14 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
   const [first = ""] = given;
   // A server may be given a port and a directory instead of a file.
   const file = /^\d+$/.test(first) ? "" : absolute(first, process);
-  const output =
-    file === ""
-      ? ""
-      : (
-          await access.run(
-            { argv: ["/bin/sh", "-c", configureScript, "sh", file] },
-            { deadlineMs: 15_000, maxBytes: 1 << 18 },
-          )
-        ).stdout;
-  const configured = parseConfigured(output);
+  const { text, problem } = file === "" ? { text: "", problem: null } : await readConfiguration(access, process, first);
+  const configured = parseConfigured(text);
   const problems: Sentence[] = configured.isWhole
     ? []
-    : [sentence("zookeeper/configuration-closed", { node: access.node })];
-  const settings = settingsOf(ask, process, configured, file, given);
+    : [sentence("zookeeper/configuration-closed", { node: access.node }), ...(problem === null ? [] : [problem])];
+  const found = settingsOf(ask, process, configured, file, given);
+  const control = await findServerControl(access, process, { ...found, configArgument: first });
+  const settings = { ...found, control: controlText(control) };
   const site: ZookeeperSite = { member: "", node: access.node, settings };
   try {
     parseSrvr(await ask.call(wordCall(site, "srvr")));
@@ -111,20 +111,34 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
   }
   const servers = configured.servers.length > 0 ? configured.servers : await runningList(ask, site);
   const own = servers.find(({ id }) => id === settings.serverId);
-  const [lowest] = servers;
-  // Lists that have come to differ still share their first server, so their members are shown as what they are: one cluster in danger.
-  const clusterKey =
-    lowest === undefined
-      ? `${access.node}:${settings.port}`
-      : `${lowest.id}=${lowest.host}:${lowest.quorumPort}:${lowest.electionPort}`;
+  // Lists that have come to differ still share a server, so their members are shown as what they are: one cluster in danger.
+  // A server in a container often lists itself as 0.0.0.0, which identifies no ensemble.
+  const keys = servers
+    .filter(({ host }) => host !== "0.0.0.0")
+    .map(({ id, host, quorumPort, electionPort }) => `${id}=${host}:${quorumPort}:${electionPort}`);
+  const clusterKeys = keys.length > 0 ? keys : [`${access.node}:${settings.port}`];
   const member = { node: access.node, settings: { ...settings, quorumAddress: own?.host ?? "" } };
   return {
-    members: [{ clusterKeys: [clusterKey], clusterName: "zookeeper", member }],
+    members: [{ clusterKeys, clusterName: "zookeeper", member }],
     peers: servers
       .filter(({ id, host }) => id !== settings.serverId && !isLoopback(host))
       .map(({ host }) => ({ names: [host] })),
     problems,
   };
+}
+
+/** Reads as the login, and through sudo if the login cannot. */
+async function readConfiguration(
+  access: NodeAccess,
+  process: HostProcess,
+  file: string,
+): Promise<{ readonly text: string; readonly problem: Sentence | null }> {
+  const argv = ["/bin/sh", "-c", configureScript, "sh", process.root ?? "", processPath(process, "."), file] as const;
+  const limits = { deadlineMs: 15_000, maxBytes: 1 << 18 };
+  const { stdout } = await access.run({ argv }, limits);
+  if (!/^(data-)?closed$/m.test(stdout)) return { text: stdout, problem: null };
+  const { output, problem } = await runElevated(access, argv, limits);
+  return { text: output.stdout, problem };
 }
 
 async function runningList(ask: DiscoveryAsk, site: ZookeeperSite): Promise<readonly ListedServer[]> {
@@ -153,16 +167,26 @@ function settingsOf(
   const secure = clear == null ? configured.setting("secureClientPort") : null;
   const port = Number(secure ?? clear);
   const isAdminOff = setting("admin.enableServer") === "false";
+  const client = dialAddress(
+    process.service,
+    dialled(configured.setting(secure === null ? "clientPortAddress" : "secureClientPortAddress") ?? ""),
+    Number.isInteger(port) && port > 0 ? port : zookeeperSettings.port.default,
+  );
+  const admin = dialAddress(
+    process.service,
+    dialled(setting("admin.serverAddress") ?? ""),
+    Number(setting("admin.serverPort") ?? zookeeperSettings.adminPort.default),
+  );
   return {
-    host: dialled(configured.setting(secure === null ? "clientPortAddress" : "secureClientPortAddress") ?? ""),
-    port: Number.isInteger(port) && port > 0 ? port : zookeeperSettings.port.default,
+    ...client,
     ...givenTls(ask),
     tls: secure !== null,
-    adminHost: dialled(setting("admin.serverAddress") ?? ""),
-    adminPort: isAdminOff ? 0 : Number(setting("admin.serverPort") ?? zookeeperSettings.adminPort.default),
+    adminHost: admin.host,
+    adminPort: isAdminOff ? 0 : admin.port,
     serverId: configured.serverId,
     quorumAddress: "",
     configFile,
+    configArgument: configFile === "" || given[0] === configFile ? "" : (given[0] ?? ""),
     dataDirectory: absolute(dataDirectory, process),
     dataLogDirectory: absolute(configured.setting("dataLogDir") ?? dataDirectory, process),
     account: process.account === "" ? "zookeeper" : process.account,

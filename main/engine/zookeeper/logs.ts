@@ -1,4 +1,6 @@
-import type { EngineLogs } from "../engine";
+import type { EngineLogs, LogSource } from "../engine";
+import { hostPath } from "../shared/control/container";
+import { controlLogSources } from "../shared/control/logs";
 import { hostTimeBy } from "../shared/log-time";
 import { controlOf } from "../shared/service-control";
 import type { zookeeperSettings } from "./settings";
@@ -12,11 +14,11 @@ import type { zookeeperSettings } from "./settings";
 export const zookeeperLogs: EngineLogs<typeof zookeeperSettings> = {
   sources: ({ settings }) => {
     const control = controlOf(settings.control);
-    return [
-      ...(settings.logFile === "" ? [] : [{ kind: "file", path: settings.logFile } as const]),
-      ...(control?.kind === "systemd" ? [{ kind: "journal", unit: control.unit } as const] : []),
-      { kind: "file", path: "/var/log/zookeeper/zookeeper.log" },
-    ];
+    const listFile = (file: string): readonly LogSource[] => {
+      const path = file === "" ? null : hostPath(control, file);
+      return path === null ? [] : [{ kind: "file", path }];
+    };
+    return [...listFile(settings.logFile), ...controlLogSources(settings.control), ...listFile("/var/log/zookeeper/zookeeper.log")];
   },
   timeOf: hostTimeBy(/(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})/),
   patterns: [

@@ -3,8 +3,8 @@ import { activityProbe, type Activity } from "../shared/process-activity";
 import { parseHttpAnswer } from "../../probe/parse/http-answer";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { NotThere, ParseError, type Probe } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
 import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { askDisk } from "./disk-script";
 import { serversIn, versionOf, type ListedServer, type ServerList } from "./server-lines";
 import { adminLogin, wordCall, type ZookeeperSite } from "./settings";
 
@@ -200,24 +200,6 @@ export interface OnDisk {
   readonly closed: readonly string[];
 }
 
-/** Builtins only. A dynamic configuration lies in a file of its own that the first one names. */
-function diskScript({ settings }: ZookeeperSite): string {
-  const { configFile, dataDirectory } = settings;
-  const one = (word: string, path: string): string =>
-    `line=; if [ -r ${quote([path])} ]; then read -r line <${quote([path])}; echo "${word} $line"; elif [ -e ${quote([path])} ] || [ ! -x ${quote([dataDirectory])} ]; then echo "closed ${word}"; fi`;
-  return `${one("myid", `${dataDirectory}/myid`)}
-${one("currentEpoch", `${dataDirectory}/version-2/currentEpoch`)}
-${one("acceptedEpoch", `${dataDirectory}/version-2/acceptedEpoch`)}
-file=${quote([configFile])}
-for round in 1 2; do
- [ -n "$file" ] || break
- next=; if [ -r "$file" ]; then while read -r line || [ -n "$line" ]; do
-  case $line in server.*|group.*|weight.*) echo "$line";; dynamicConfigFile=*) next=\${line#dynamicConfigFile=}; echo "dynamic \${next##*/}";; esac
- done <"$file"; else echo "closed configuration"; fi
- file=$next
-done`;
-}
-
 /**
  * ```
  * myid 1
@@ -289,11 +271,11 @@ export function zookeeperProbes(site: ZookeeperSite): ZookeeperProbes {
           everyMs,
           deadlineMs: 3_000,
         };
-  const { control, configFile } = site.settings;
+  const { control, configFile, configArgument } = site.settings;
   // Without a configuration file the main class is all there is to tell it by.
   const process = {
     name: "java",
-    words: ["org.apache.zookeeper.server.", configFile].filter((one) => one !== ""),
+    words: ["org.apache.zookeeper.server.", configArgument || configFile].filter((one) => one !== ""),
     control,
   };
   return {
@@ -305,7 +287,7 @@ export function zookeeperProbes(site: ZookeeperSite): ZookeeperProbes {
     leader: admin("leader", parseLeader),
     votingView: admin("voting_view", parseVotingView),
     lastSnapshot: admin("last_snapshot", parseLastSnapshot, snapshotEveryMs),
-    disk: { ask: { kind: "read", script: diskScript(site) }, parse: parseOnDisk },
+    disk: { ask: askDisk(site, process), parse: parseOnDisk },
     liveness: { ask: { kind: "read", script: livenessScript(process) }, parse: parseLiveness },
     activity: activityProbe(process, site.settings.port),
   };

@@ -17,6 +17,8 @@ export const zookeeperSettings = {
   quorumAddress: { kind: "text", default: "" },
   /** The file it was started with; empty when it was given a port and a directory instead. */
   configFile: { kind: "text", default: "" },
+  /** The same file as its command line names it, if that is a relative path. */
+  configArgument: { kind: "text", default: "" },
   dataDirectory: { kind: "text", default: null },
   dataLogDirectory: { kind: "text", default: "" },
   account: { kind: "text", default: "zookeeper" },

@@ -237,8 +237,20 @@ async function fileAt(
       throw unreadable((error as Error).message, error);
     });
   const file = quote([path.slice(onHost.length)]);
-  const script = `if [ -r ${file} ]; then while IFS= read -r line || [ -n "$line" ]; do printf '%s\\n' "$line"; done <${file}; fi`;
-  const { stdout } = await access.read(script, { deadlineMs: 5_000, maxBytes: mostFileBytes });
+  const script = `if [ -r ${file} ]; then while IFS= read -r line || [ -n "$line" ]; do printf '%s\\n' "$line"; done <${file}
+else file=${file}; [ ! -e "$file" ] && [ -x "\${file%/*}/" ] || echo closed; fi`;
+  const limits = { deadlineMs: 5_000, maxBytes: mostFileBytes };
+  const read = async (runAs?: string): Promise<string> =>
+    (await access.read(script, { ...limits, ...(runAs !== undefined && { runAs }) })).stdout;
+  const asLogin = await read();
+  // A server's key is usually readable by root and the server's account only.
+  const text =
+    asLogin === "closed\n"
+      ? await read("root").catch((error: unknown) => {
+          throw unreadable("it is not there, or this login may not read it", error);
+        })
+      : asLogin;
+  const stdout = text === "closed\n" ? "" : text;
   if (stdout === "") throw unreadable("it is not there, or this login may not read it");
   return Buffer.from(stdout);
 }

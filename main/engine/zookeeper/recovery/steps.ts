@@ -1,6 +1,8 @@
 import { sentence } from "../../../../contract/sentence";
 import type { Effect, Step } from "../../engine";
+import { toolCommand } from "../../shared/control/container";
 import { processSteps } from "../../shared/member-process";
+import { controlOf } from "../../shared/service-control";
 import type { Server } from "../snapshot";
 import { holds } from "./judges";
 
@@ -22,7 +24,8 @@ export function keepDataAside(server: Server): Step {
   const directories = [...new Set([dataDirectory, dataLogDirectory].filter((one) => one !== ""))];
   const move = (from: string, to: string): Effect => {
     const script = `for one in "$@"; do [ ! -e "$one/${to}" ] && mv "$one/${from}" "$one/${to}" || exit 1; done`;
-    return { kind: "run", command: { argv: ["/bin/sh", "-c", script, "sh", ...directories], runAs: account } };
+    const argv = ["/bin/sh", "-c", script, "sh", ...directories] as const;
+    return { kind: "run", command: toolCommand(controlOf(site.settings.control), account, argv, "stopped") };
   };
   return {
     title: sentence("zookeeper/step.keepAside", { member, kept }),

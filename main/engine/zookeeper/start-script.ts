@@ -1,0 +1,49 @@
+import type { NodeAccess } from "../../ssh/access";
+import type { HostProcess } from "../engine";
+import { processPath, runElevated } from "../shared/control/host-access";
+import { scriptControl } from "../shared/control/launch";
+import type { ServiceControl } from "../shared/service-control";
+
+/** `zkServer.sh start` leaves a pid file, and no other way to start a server does. */
+const findScript = `pid=; read -r pid <"$2"; [ "$pid" = "$1" ] || exit 0; shift 2
+for home; do [ -x "$home/bin/zkServer.sh" ] && cd "$home/bin" && echo "$PWD/zkServer.sh" && break; done; exit 0`;
+
+function findDirectory(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf("/")));
+}
+
+function readClassPath({ argv }: HostProcess): readonly string[] {
+  return argv[argv.findIndex((word) => word === "-cp" || word === "-classpath") + 1]?.split(":") ?? [];
+}
+
+/** Lists the likely installation directories. The script builds its paths as `HOME/bin/../lib`, which gives the surest one. */
+export function listHomes(process: HostProcess, configFile: string): readonly string[] {
+  const paths = [...readClassPath(process), ...process.argv.map((word) => word.replace(/^-D[\w.]+=/, ""))];
+  const named = paths.flatMap((path) => /^(\/[^:]*?)\/bin\/\.\.\//.exec(path)?.[1] ?? []);
+  const isDebian = paths.includes("/usr/share/java/zookeeper.jar");
+  return [...new Set([...named, `${findDirectory(configFile)}/..`, ...(isDebian ? ["/usr/share/zookeeper"] : [])])];
+}
+
+/** Returns the control through `zkServer.sh` if that script started the server, and otherwise the process's own control. */
+export async function findServerControl(
+  access: NodeAccess,
+  process: HostProcess,
+  files: { readonly configArgument: string; readonly configFile: string; readonly dataDirectory: string },
+): Promise<ServiceControl> {
+  const { configArgument, configFile, dataDirectory } = files;
+  if (process.service.kind !== "plain" || configFile === "") return process.service;
+  const pidFile = processPath(process, process.environment?.["ZOOPIDFILE"] ?? `${dataDirectory}/zookeeper_server.pid`);
+  const argv = ["/bin/sh", "-c", findScript, "sh", String(process.pid), pidFile, ...listHomes(process, configFile)] as const;
+  const { output } = await runElevated(access, argv, { deadlineMs: 15_000, maxBytes: 1 << 16 }, process.account);
+  const script = output.stdout.trim();
+  if (script === "") return process.service;
+  const configDirectory = findDirectory(configArgument);
+  return scriptControl(process, {
+    start: [script, "start", configArgument],
+    stop: [script, "stop", configArgument],
+    files: [configFile],
+    match: [configArgument],
+    // `--config DIR` is not exported, but it is on the class path. The script reads java.env and the log settings from there.
+    environment: (found) => (readClassPath(process).includes(configDirectory) ? { ...found, ZOOCFGDIR: configDirectory } : found),
+  });
+}
