@@ -1,4 +1,5 @@
 import type { Cluster, Member, SettingValue } from "../../contract/inventory";
+import { redact } from "../../contract/redact";
 import { sentence } from "../../contract/sentence";
 import type { ClusterChange, MemberSettings, SettingsChange } from "../../contract/settings";
 import type { SettingField, SettingFields } from "../engine/engine";
@@ -81,6 +82,8 @@ function check(fields: SettingFields, name: string, value: SettingValue | null):
     );
   if (value !== null && !isOfKind(field, name, value))
     throw new RequestError("refused", sentence(`request/setting-not-${kindOf(field, name)}`, { setting: name }));
+  if (name.endsWith("Command") && typeof value === "string" && redact(value) !== value)
+    throw new RequestError("refused", sentence("control/command-has-secret", { setting: name }));
 }
 
 function kindOf({ kind }: SettingField, name: string): "text" | "number" | "port" | "flag" {

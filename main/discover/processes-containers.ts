@@ -3,10 +3,10 @@ import { describeMissingRights, runIfAllowed } from "../engine/shared/control/ho
 import { runtimeCommand } from "../engine/shared/control/container";
 import { inspectCommand, parseInspection, type Inspection } from "../engine/shared/control/inspect-container";
 import { listAncestors } from "../engine/shared/control/process-table";
-import { isGeneralUnit } from "../engine/shared/control/systemd";
+import { findCgroupUnit, isGeneralUnit } from "../engine/shared/control/systemd";
 import type { Container, Manager, Unit } from "../engine/shared/service-control";
 import type { Limits, NodeAccess } from "../ssh/access";
-import { findCgroupUnit, type HostFacts } from "./processes-control";
+import type { HostFacts } from "./processes-control";
 import type { ListedProcess, Listing } from "./processes-listing";
 
 const limits: Limits = { deadlineMs: 30_000, maxBytes: 1 << 20 };

@@ -1,7 +1,7 @@
 import type { HostProcess } from "../engine/engine";
 import { redactArguments, removedMark } from "../engine/shared/control/launch";
 import { findBystanders, listAncestors, listUnitProcesses } from "../engine/shared/control/process-table";
-import { findUnitManager, hasPacemakerDropIn, isGeneralUnit } from "../engine/shared/control/systemd";
+import { findCgroupUnit, findUnitManager, hasPacemakerDropIn, isGeneralUnit } from "../engine/shared/control/systemd";
 import type { Container, DirectControl, Manager, Unit } from "../engine/shared/service-control";
 import type { ListedProcess, Listing } from "./processes-listing";
 
@@ -15,14 +15,6 @@ export interface HostFacts {
 
 export function nameUnit({ unit, user }: Unit): string {
   return `${user?.uid ?? "system"}/${unit}`;
-}
-
-/** Names the innermost service of a control group, such as `0::/user.slice/user-1000.slice/user@1000.service/app.slice/x.service`. */
-export function findCgroupUnit(cgroup: string, account: string): Unit | null {
-  const unit = cgroup.split("/").findLast((part) => part.endsWith(".service"));
-  if (unit === undefined) return null;
-  const uid = /\/user@(\d+)\.service\/.*\.service/.exec(cgroup)?.[1];
-  return { unit, ...(uid !== undefined && { user: { account, uid: Number(uid) } }) };
 }
 
 function listUnits({ cgroups, account }: ListedProcess): readonly Unit[] {

@@ -9,6 +9,8 @@ export interface Command {
   readonly stdin?: string;
   /** Run as this account through `sudo -n -u`; left out, the login's own. Root logins use `runuser -u`. */
   readonly runAs?: string;
+  /** For `run`: the command is not run; the exit code is 0 if sudo would allow it. Asks for the sudo password if necessary. */
+  readonly checksPermissionOnly?: true;
 }
 
 export interface Limits {

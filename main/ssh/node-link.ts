@@ -217,9 +217,9 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
   /** A read may be sent again: first as it stands, and with a ticket where sudo wants a password for it. */
   async function run(openBy: Open, command: Command, limits: Limits): Promise<Output> {
     await within(parts.node, limits.deadlineMs, openBy);
-    const line = commandLine(command, known());
+    const line = command.checksPermissionOnly ? ":" : commandLine(command, known());
     if (!needsSudo(command, known())) return send(openBy, limits, (nonce) => framedRun(line, command.stdin, nonce));
-    if (!sudoWantsPassword) {
+    if (!sudoWantsPassword && !command.checksPermissionOnly) {
       const output = await send(openBy, limits, (nonce) => framedRun(line, command.stdin, nonce));
       if (!asksForPassword(output.stderr)) return output;
       sudoWantsPassword = true;

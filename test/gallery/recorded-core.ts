@@ -166,11 +166,15 @@ async function planOf(
   } as unknown as Access;
   const clock = { ...systemClock, nowMs };
   const parts: PlanningParts = {
-    performer: createPerformer({
-      access,
-      wire: { call: () => Promise.reject(new Error("a gallery sends nothing")) } as never,
-      clock,
-    }),
+    performer: {
+      ...createPerformer({
+        access,
+        wire: { call: () => Promise.reject(new Error("a gallery sends nothing")) } as never,
+        clock,
+      }),
+      // A recording has no hosts on which to check a stop or a start.
+      verify: () => Promise.resolve([]),
+    },
     serversOn: () => [],
     newId: () => "gallery",
     reachedAs: (_cluster, node) => Promise.resolve({ way: `ops@${node}:22`, isOpen: true }),

@@ -137,7 +137,11 @@ function findControl(process: HostProcess): ServiceControl {
   if (!words.some(isToken)) return process.service;
   return plainControl(process, {
     argv: [program, ...words.flatMap((word) => (isToken(word) ? word.split(/=(.*)/s, 2) : word))],
-    match: words.map((word) => (isToken(word) ? "\0" : word)).join("").split("\0").filter((part) => part !== ""),
+    match: words
+      .map((word) => (isToken(word) ? "\0" : word))
+      .join("")
+      .split("\0")
+      .filter((part) => part !== ""),
   });
 }
 
@@ -186,7 +190,8 @@ function certificateOf(ask: DiscoveryAsk, configured: Configured, process: HostP
   const [certFile, keyFile] = ["cert-file", "key-file"].map((name) => configured.setting(name) ?? "");
   if (given.certFile !== "" || !isWanted || !certFile || !keyFile) return given;
   // A file that is on no volume can only be read through the process, until the container is restarted.
-  const locate = (file: string): string => `host:${hostPath(process.service, absolute(file, process)) ?? processPath(process, file)}`;
+  const locate = (file: string): string =>
+    `host:${hostPath(process.service, absolute(file, process)) ?? processPath(process, file)}`;
   return { ...given, certFile: locate(certFile), keyFile: locate(keyFile) };
 }
 
@@ -218,7 +223,9 @@ function settingsOf(
     account: process.account === "" ? "etcd" : process.account,
     control: controlText(findControl(process)),
     configuredBy: configured.by,
-    hasClusterArguments: ["initial-cluster", "initial-cluster-state"].some((flag) => argumentsOf(process.argv).has(flag)),
+    hasClusterArguments: ["initial-cluster", "initial-cluster-state"].some((flag) =>
+      argumentsOf(process.argv).has(flag),
+    ),
     logFile: process.outputFile,
   };
 }

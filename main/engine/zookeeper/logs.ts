@@ -18,7 +18,11 @@ export const zookeeperLogs: EngineLogs<typeof zookeeperSettings> = {
       const path = file === "" ? null : hostPath(control, file);
       return path === null ? [] : [{ kind: "file", path }];
     };
-    return [...listFile(settings.logFile), ...controlLogSources(settings.control), ...listFile("/var/log/zookeeper/zookeeper.log")];
+    return [
+      ...listFile(settings.logFile),
+      ...controlLogSources(settings.control),
+      ...listFile("/var/log/zookeeper/zookeeper.log"),
+    ];
   },
   timeOf: hostTimeBy(/(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})/),
   patterns: [

@@ -33,7 +33,15 @@ export async function findServerControl(
   const { configArgument, configFile, dataDirectory } = files;
   if (process.service.kind !== "plain" || configFile === "") return process.service;
   const pidFile = processPath(process, process.environment?.["ZOOPIDFILE"] ?? `${dataDirectory}/zookeeper_server.pid`);
-  const argv = ["/bin/sh", "-c", findScript, "sh", String(process.pid), pidFile, ...listHomes(process, configFile)] as const;
+  const argv = [
+    "/bin/sh",
+    "-c",
+    findScript,
+    "sh",
+    String(process.pid),
+    pidFile,
+    ...listHomes(process, configFile),
+  ] as const;
   const { output } = await runElevated(access, argv, { deadlineMs: 15_000, maxBytes: 1 << 16 }, process.account);
   const script = output.stdout.trim();
   if (script === "") return process.service;
@@ -44,6 +52,7 @@ export async function findServerControl(
     files: [configFile],
     match: [configArgument],
     // `--config DIR` is not exported, but it is on the class path. The script reads java.env and the log settings from there.
-    environment: (found) => (readClassPath(process).includes(configDirectory) ? { ...found, ZOOCFGDIR: configDirectory } : found),
+    environment: (found) =>
+      readClassPath(process).includes(configDirectory) ? { ...found, ZOOCFGDIR: configDirectory } : found,
   });
 }

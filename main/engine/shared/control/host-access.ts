@@ -39,6 +39,24 @@ export async function checkPermissions(
   return commands.map((_, at) => (["yes", "no"] as const).find((known) => known === answers[at]) ?? "asks");
 }
 
+/** Lists the commands that the login may not run. Asks for the sudo password if sudo does not answer without it. Throws SshError. */
+export async function findForbidden(access: NodeAccess, commands: readonly Command[]): Promise<readonly Command[]> {
+  const permissions = await checkPermissions(access, commands);
+  const forbidden: Command[] = [];
+  let hasPassword = true;
+  for (const [at, command] of commands.entries()) {
+    if (permissions[at] === "yes") continue;
+    // After a missing or wrong password no more is asked: each further attempt could lock the account.
+    const output: Output | null =
+      permissions[at] === "asks" && hasPassword
+        ? await access.run({ ...command, checksPermissionOnly: true }, permissionLimits)
+        : null;
+    if (output?.stderr.includes("no password was accepted") === true) hasPassword = false;
+    if (output === null || wasRefusedBySudo(output)) forbidden.push(command);
+  }
+  return forbidden;
+}
+
 /** Explains that the login may not run these commands, with the sudoers lines that would allow them. */
 export function describeMissingRights(access: NodeAccess, commands: readonly Command[]): Sentence {
   const state = access.state();

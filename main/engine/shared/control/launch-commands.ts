@@ -83,7 +83,7 @@ export function terminateCommand(control: Launched, account: string, pid: number
 const checkScript = `${locateState}
 [ -w /dev/shm ] && { [ ! -e "$at" ] || [ -O "$at" ]; } || echo "unwritable $at"
 [ ! -s "$at/$1.env" ] || echo saved
-[ "$4" = 0 ] || echo "cwd $(readlink "/proc/$4/cwd")"
+[ "$4" = 0 ] || { echo "cwd $(readlink "/proc/$4/cwd")"; sed -En 's/^(0:|[0-9]+:name=systemd):/cgroup /p' "/proc/$4/cgroup"; }
 [ "$4" = 0 ] || [ -r "/proc/$4/environ" ] || [ ! -e "/proc/$4" ] || echo "owner $(stat -c %U "/proc/$4")"
 [ -z "$3" ] || [ -w "$3" ] || { [ ! -e "$3" ] && [ -w "\${3%/*}/" ]; } || echo "unwritable $3"
 cd "$2" 2>/dev/null || { echo "directory $2"; echo checked; exit; }

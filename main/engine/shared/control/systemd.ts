@@ -43,3 +43,11 @@ export function findUnitManager(unit: string): Manager | null {
 export function hasPacemakerDropIn(dropInPaths: string): boolean {
   return dropInPaths.includes("/50-pacemaker.conf");
 }
+
+/** Names the innermost service of a control group, such as `0::/user.slice/user-1000.slice/user@1000.service/app.slice/x.service`. */
+export function findCgroupUnit(cgroup: string, account: string): Unit | null {
+  const unit = cgroup.split("/").findLast((part) => part.endsWith(".service"));
+  if (unit === undefined) return null;
+  const uid = /\/user@(\d+)\.service\/.*\.service/.exec(cgroup)?.[1];
+  return { unit, ...(uid !== undefined && { user: { account, uid: Number(uid) } }) };
+}

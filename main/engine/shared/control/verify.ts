@@ -1,21 +1,24 @@
 import { redact } from "../../../../contract/redact";
 import { sentence, type Sentence } from "../../../../contract/sentence";
+import { pairsOf } from "../../../probe/parse/key-values";
 import type { Command, Limits, NodeAccess, Output } from "../../../ssh/access";
 import type { Effect } from "../../engine";
 import { chooseAccount, startCommand } from "../service";
 import { controlOf, type Container, type ServiceControl, type Unit } from "../service-control";
-import { checkPermissions, describeMissingRights, hasSucceeded, runElevated, runIfAllowed } from "./host-access";
+import { describeMissingRights, findForbidden, hasSucceeded, runElevated, runIfAllowed } from "./host-access";
 import { inspectCommand, parseInspection } from "./inspect-container";
 import { launchCheckCommand, startArguments, type Launched } from "./launch-commands";
 import { findControlObjections } from "./objections";
 import {
   findBystanders,
   listFamily,
+  listUnitProcesses,
   nameProcesses,
   parseProcessTable,
   processTableScript,
   type ProcessRow,
 } from "./process-table";
+import { findCgroupUnit, findUnitManager, isGeneralUnit, showUnit } from "./systemd";
 import { absentFunction, judgeUnit, listMissingParts, unitCheckCommand, type Intent } from "./unit-check";
 
 const limits: Limits = { deadlineMs: 30_000, maxBytes: 4 << 20 };
@@ -67,9 +70,12 @@ export async function verifyEffects(access: NodeAccess, effects: readonly Effect
   const commands = [
     ...new Map(all.map((command) => [JSON.stringify([command.runAs, command.argv]), command])).values(),
   ];
-  const permissions = await checkPermissions(access, commands);
-  const forbidden = commands.filter((_, at) => permissions[at] === "no");
-  if (forbidden.length > 0) return [describeMissingRights(access, forbidden)];
+  const forbidden = await findForbidden(access, commands);
+  if (forbidden.length > 0) {
+    // The checks below need rights too; one list spares the operator a second round.
+    const checks = known.flatMap(({ control, intent }) => listPrivilegedChecks(control, intent));
+    return [describeMissingRights(access, [...forbidden, ...(await findForbidden(access, checks))])];
+  }
 
   const objections: Sentence[] = [];
   for (const { control, intent } of known)
@@ -80,6 +86,14 @@ export async function verifyEffects(access: NodeAccess, effects: readonly Effect
       objections.push(error.objection);
     }
   return objections;
+}
+
+function listPrivilegedChecks(control: ServiceControl, { account, pid, needsStart }: Intent): readonly Command[] {
+  if (control.kind === "container") return [inspectCommand(control.container, control.container.name)];
+  if (control.kind === "systemd") return [unitCheckCommand(control, true)];
+  if (!needsStart) return [];
+  if (control.kind === "supervisor") return [{ argv: ["supervisorctl", "status", control.program], runAs: "root" }];
+  return control.kind === "plain" || control.kind === "script" ? [launchCheckCommand(control, account, pid)] : [];
 }
 
 function verifyControl(access: NodeAccess, control: ServiceControl, intent: Intent): Promise<readonly Sentence[]> {
@@ -187,7 +201,7 @@ async function verifyLaunch(access: NodeAccess, control: Launched, intent: Inten
     return [sentence("control/pid-unknown", { node, program })];
   if (!needsStart) return [];
   const text = readAnswer(access, await query(access, launchCheckCommand(control, account, pid)));
-  const objections = [...listMissingParts(text, node)];
+  const objections = [...listMissingParts(text, node), ...(stops ? await verifyOutsideUnit(access, intent, text) : [])];
   const owner = /^owner (.+)$/m.exec(text)?.[1] ?? account;
   if (owner !== account) objections.push(sentence("control/other-account", { node, pid, owner, account }));
   const directory = /^cwd (.+)$/m.exec(text)?.[1] ?? control.workingDirectory;
@@ -199,6 +213,31 @@ async function verifyLaunch(access: NodeAccess, control: Launched, intent: Inten
   if (required.length > 0 && pid === 0 && !/^saved$/m.test(text))
     objections.push(sentence("control/variables-withheld", { node, program, names: required.join(", ") }));
   return objections;
+}
+
+/** A signal to a unit's main process stops the whole unit, or makes systemd restart the server behind the plan's back. */
+async function verifyOutsideUnit(
+  access: NodeAccess,
+  { node, pid, account }: Intent,
+  check: string,
+): Promise<readonly Sentence[]> {
+  const [unit] = (check.match(/(?<=^cgroup ).+/gm) ?? []).flatMap((cgroup) => findCgroupUnit(cgroup, account) ?? []);
+  if (unit === undefined) return [];
+  const manager = findUnitManager(unit.unit);
+  if (manager !== null) return [sentence("control/managed", { node, manager })];
+  if (isGeneralUnit(unit.unit)) return [];
+  // A host whose control groups are named by another system's systemd has no answer, and no such unit.
+  const mainPid = Number(pairsOf((await query(access, showUnit(unit, ["MainPID"]))).stdout).get("MainPID"));
+  if (mainPid !== pid) return [];
+  const bystanders = findBystanders(
+    listUnitProcesses(await readProcessTable(access), unit.unit, unit.user?.uid),
+    mainPid,
+    pid,
+  );
+  const facts = { node, unit: unit.unit };
+  return bystanders.length > 0
+    ? [sentence("control/main-of-shared-unit", { ...facts, processes: nameProcesses(bystanders) })]
+    : [sentence("control/now-in-unit", facts)];
 }
 
 async function verifySupervisor(
