@@ -8,7 +8,10 @@ export interface ProcessRow {
   readonly name: string;
 }
 
-/** Prints one row for each process, using builtins only. Prints `hidden` under `hidepid`. */
+/**
+ * Prints one row for each process, using builtins only. Prints `hidden` under `hidepid`.
+ * systemd tracks processes in its named hierarchy if it uses one, and otherwise in the unified one.
+ */
 export const processTableScript = `[ -r /proc/1/stat ] || echo hidden
 for p in /proc/[0-9]*; do
  line=; read -r line <"$p/stat" || continue
@@ -18,7 +21,7 @@ for p in /proc/[0-9]*; do
  case $name in postgres|postmaster|redis-*|valkey-*) line=; read -r line <"$p/cmdline"
   case $line in "postgres: "*|*redis-rdb-*|*redis-aof-*|*redis-module-*|*valkey-rdb-*|*valkey-aof-*|*valkey-module-*) role=worker;; esac;;
  esac
- while read -r line; do case $line in *:name=systemd:*) group=\${line#*:*:}; break;; 0::*) group=\${line#0::};; esac; done <"$p/cgroup"
+ while read -r line; do case $line in *:name=systemd:/?*) group=\${line#*:*:}; break;; 0::*) group=\${line#0::};; esac; done <"$p/cgroup"
  printf 'row\\t%s\\t%s\\t%s\\t%s\\t%s\\n' "\${p#/proc/}" "$parent" "$role" "$group" "$name"
 done 2>/dev/null`;
 
