@@ -333,7 +333,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(verdict(seen)).toEqual(["degraded linux/ClockOff"]);
   });
 
-  it("live: zookeeper / words-refused: where the words are refused the AdminServer is read, and it says so", async () => {
+  it("live: zookeeper / words-refused: where the words are refused the AdminServer is read, and the ensemble is healthy", async () => {
     const [one = ""] = others(await wellLeader());
     const set = (words: string): Promise<string> =>
       lab.run(
@@ -342,11 +342,10 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
       );
     await set("srvr");
     mend.push(() => set("*"));
-    const seen = await console.until(has("zookeeper/WordsRefused"));
-    await recordCase("words-refused", "One server allows no four-letter word but srvr.");
-    expect(verdict(await console.until((now) => now.findings.length === 1, 20_000).catch(() => seen))).toEqual([
-      "watch zookeeper/WordsRefused",
-    ]);
+    const isRefused = ({ evidence }: Assessment): boolean =>
+      evidence.some(({ id, outcome: result }) => id === `${one}/${one}/mntr` && result === "not-there");
+    expect(verdict(await console.until((now) => isRefused(now) && now.level === "ok"))).toEqual([]);
+    await recordCase("healthy-words-refused", "One server allows no four-letter word but srvr.");
   });
 
   it("live: zookeeper / wrong-port: a port where nobody listens is not read, and never stopped", async () => {
@@ -422,13 +421,10 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     await configureAll(
       "sed -i 's/^4lw.*/4lw.commands.whitelist=srvr/; s/^\\(server.3=[^;]*:3888\\)[^;]*/\\1:observer/' zoo.cfg*",
     );
-    const wanted = all.map(() => "watch zookeeper/WordsRefused");
-    const seen = await console.until(
-      (now) => leader(now) !== "" && JSON.stringify(verdict(now)) === JSON.stringify(wanted),
-    );
+    const seen = await console.until((now) => leader(now) !== "" && now.level === "ok");
     const role = seen.members.find(({ member }) => member === "z3")?.role;
     expect(role?.state === "known" ? role.value : role?.reason.code).toBe("zookeeper/role.observer");
-    await recordCase("observers", "The third server is an observer, and no server allows a word but srvr.");
+    await recordCase("healthy-observers", "The third server is an observer, and no server allows a word but srvr.");
     for (const [action, target] of [
       ["zookeeper/move-leadership", leader(seen)],
       ["zookeeper/rolling-restart", "all"],

@@ -41,7 +41,7 @@ function bodyOf(what: string, text: string): JsonObject {
 
 /** `{"error":"etcdserver: request timed out","message":"…","code":14}`; a proxy's page is cut. */
 export function saidIn(body: string): string {
-  return /"error":"([^"]*)"/.exec(body)?.[1] ?? body.trim().slice(0, 200);
+  return /"(?:error|message)": ?"([^"]*)"/.exec(body)?.[1] ?? body.trim().slice(0, 200);
 }
 
 /** Ids have 64 bits and come as decimal text; a number in JavaScript would lose their ends. */

@@ -89,6 +89,8 @@ export interface Served {
   readonly epoch: number;
   readonly counter: number;
   readonly nodeCount: number;
+  /** The few metrics that `srvr` shares with `mntr`. */
+  readonly metrics: Monitored;
 }
 
 /**
@@ -112,7 +114,22 @@ export function parseSrvr(text: string): Served {
   if (!/^0x[0-9a-f]{1,16}$/.test(zxid)) throw new ParseError(`${what}: Zxid`, zxid);
   const nodeCount = Number(line("Node count"));
   if (!Number.isSafeInteger(nodeCount)) throw new ParseError(`${what}: Node count`, line("Node count"));
+  const [, min, avg, max] = /^Latency min\/avg\/max: ([\d.]+)\/([\d.]+)\/([\d.]+)$/m.exec(answer) ?? [];
+  const optional = (name: string): string | undefined => new RegExp(`^${name}: (\\d+)$`, "m").exec(answer)?.[1];
+  const values = new Map([
+    ["version", line("Zookeeper version")],
+    ["server_state", line("Mode")],
+    ["znode_count", line("Node count")],
+    ["min_latency", min],
+    ["avg_latency", avg],
+    ["max_latency", max],
+    ["packets_received", optional("Received")],
+    ["packets_sent", optional("Sent")],
+    ["num_alive_connections", optional("Connections")],
+    ["outstanding_requests", optional("Outstanding")],
+  ]);
   return {
+    metrics: monitored(what, answer, (name) => values.get(name) ?? null),
     version: line("Zookeeper version").replace(/[-,].*$/, ""),
     mode: line("Mode"),
     ...zxidOf(zxid),
