@@ -33,11 +33,15 @@ function findEngine(id: string): AnyEngine {
   return engine;
 }
 
-/** Limits of the recordings: Redis's replicas had connected only seconds before, and two recordings lack answers read only for recoveries. */
+/** Limits of the recordings: Redis's replicas had connected only seconds before, and the others predate probes or settings that recoveries need. */
 const ofRecording = [
   "redis-cluster/failover: redis-cluster/linked-lately",
   "redis-cluster/rolling-restart: redis-cluster/linked-lately",
   "cassandra/clean-up: probe/not-told",
+  "cassandra/replace-node: probe/not-told",
+  "etcd/replace-member: etcd/directory-not-seen",
+  "hdfs/take-over: hdfs/lock-unread",
+  "hdfs/take-over: hdfs/no-tool",
   "postgresql/start-primary: postgresql/data-directory-closed",
 ];
 
@@ -74,6 +78,18 @@ describe("preflight", () => {
       "postgresql/rewind-to-primary": [[]],
       "postgresql/drop-slot": [],
     });
+  });
+
+  it.each([
+    "patroni/failover",
+    "redis-cluster/forced-failover",
+    "redis-cluster/takeover",
+    "redis-sentinel/failover-after-loss",
+    "etcd/replace-member",
+    "cassandra/replace-node",
+    "hdfs/take-over",
+  ])("simulates the outage that %s is for", (action) => {
+    expect(planTrials(findEngine(action.split("/")[0] ?? ""), "healthy")[action]?.length).toBeGreaterThan(0);
   });
 
   it("names an unsupported version for every recovery but the start of a stopped member", () => {

@@ -9,6 +9,7 @@ import { cassandraLogs } from "./logs";
 import { cassandraMembers } from "./members";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { cassandraPreflight } from "./preflight";
 import { cassandraProbes } from "./probes";
 import { cleanUp } from "./recovery/clean-up";
 import { decommissionNode } from "./recovery/decommission";
@@ -51,6 +52,6 @@ export const cassandra = defineEngine({
     decommissionNode,
     cleanUp,
   ],
-  preflight: { routine: ["cassandra/restart-node", "cassandra/rolling-restart"] },
+  preflight: cassandraPreflight,
   judge: checkBy(cassandraJudges),
 });

@@ -8,6 +8,7 @@ import { etcdMembers } from "./members";
 import { withSharedMessages } from "../shared/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { etcdPreflight } from "./preflight";
 import { etcdProbes } from "./probes";
 import { clearNoSpace } from "./recovery/clear-no-space";
 import { defragmentMember } from "./recovery/defragment";
@@ -48,6 +49,6 @@ export const etcd = defineEngine({
     replaceMember,
     promoteLearner,
   ],
-  preflight: { routine: ["etcd/move-leader", "etcd/restart-member", "etcd/rolling-restart"] },
+  preflight: etcdPreflight,
   judge: checkBy(etcdJudges),
 });

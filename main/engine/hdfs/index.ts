@@ -10,6 +10,7 @@ import { hdfsLogs } from "./logs";
 import { hdfsMembers } from "./members";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { hdfsPreflight } from "./preflight";
 import { hdfsProbes } from "./probes";
 import { ticketsFirst } from "./recovery/admin";
 import { startBalancer, stopBalancer } from "./recovery/balancer";
@@ -70,9 +71,6 @@ export const hdfs = defineEngine({
     stopDiskBalancer,
     checkFiles,
   ].map(ticketsFirst),
-  preflight: {
-    routine: ["hdfs/restart-daemon", "hdfs/failover", "hdfs/rolling-restart"],
-    roleObjections: ["hdfs/is-active", "hdfs/controls-active"],
-  },
+  preflight: hdfsPreflight,
   judge: checkBy(hdfsJudges),
 });

@@ -9,6 +9,7 @@ import { withSharedMessages } from "../shared/messages";
 import { redisServerMessages } from "../shared/redis-server/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { redisClusterPreflight } from "./preflight";
 import { redisClusterProbes } from "./probes";
 import { failover, forcedFailover, takeover } from "./recovery/failover";
 import { forgetNode } from "./recovery/forget";
@@ -39,10 +40,7 @@ export const redisCluster = defineEngine({
   tolerance: redisClusterTolerance,
   ifGone: redisClusterIfGone,
   logs: redisClusterLogs,
-  preflight: {
-    routine: ["redis-cluster/failover", "redis-cluster/restart-node", "redis-cluster/rolling-restart"],
-    roleObjections: ["redis-cluster/fail-over-first"],
-  },
+  preflight: redisClusterPreflight,
   judge: checkBy(redisClusterJudges),
   recoveries: [
     failover,

@@ -11,6 +11,7 @@ import { withSharedMessages } from "../shared/messages";
 import { redisServerMessages } from "../shared/redis-server/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { redisSentinelPreflight } from "./preflight";
 import { redisSentinelProbes } from "./probes";
 import { failover, failoverAfterLoss } from "./recovery/failover";
 import { forgetGhosts } from "./recovery/forget";
@@ -39,10 +40,7 @@ export const redisSentinel = defineEngine(
     tolerance: redisSentinelTolerance,
     ifGone: redisSentinelIfGone,
     logs: redisSentinelLogs,
-    preflight: {
-      routine: ["redis-sentinel/failover", "redis-sentinel/restart-member", "redis-sentinel/rolling-restart"],
-      roleObjections: ["redis-sentinel/fail-over-first"],
-    },
+    preflight: redisSentinelPreflight,
     judge: checkBy(redisSentinelJudges),
     recoveries: [failover, failoverAfterLoss, forgetGhosts, repointReplica, startMember, restartMember, rollingRestart],
   }),

@@ -1,0 +1,28 @@
+import { sentence } from "../../../contract/sentence";
+import type { PreflightSupport } from "../shared/preflight";
+import { isServing, type CassandraSnapshot, type Place } from "./snapshot";
+
+/** Each simulation builds a snapshot of the whole ring. One more than the check plans, so that it reports the cut. */
+const maxSimulated = 41;
+
+export const cassandraPreflight: PreflightSupport<CassandraSnapshot> = {
+  routine: ["cassandra/restart-node", "cassandra/rolling-restart"],
+  outages: (simulator) =>
+    simulator.now.nodes
+      .filter(isServing)
+      .slice(0, maxSimulated)
+      .map(({ member }) => {
+        const killed = simulator.kill([member]);
+        // Gossip has marked the node down on every other node.
+        const places = killed.places.map((place): Place =>
+          place.node?.member === member
+            ? { ...place, state: "down", heardBy: [], missedBy: killed.nodes.filter(isServing) }
+            : place,
+        );
+        return {
+          scenario: sentence("discover/scenario.member-down"),
+          snapshot: { ...killed, places },
+          recoveries: [{ action: "cassandra/replace-node", targets: [member] }],
+        };
+      }),
+};

@@ -1,0 +1,26 @@
+import { sentence } from "../../../contract/sentence";
+import { alterReading, type PreflightSupport } from "../shared/preflight";
+import { answering, leaderOf, type EtcdSnapshot } from "./snapshot";
+
+export const etcdPreflight: PreflightSupport<EtcdSnapshot> = {
+  routine: ["etcd/move-leader", "etcd/restart-member", "etcd/rolling-restart"],
+  // A killed leader would be replaced as a follower of its successor, whose readings cannot be simulated.
+  outages: (simulator) =>
+    answering(simulator.now)
+      .filter(({ member }) => member !== leaderOf(simulator.now)?.member)
+      .map(({ member, standing }) => {
+        const killed = simulator.kill([member]);
+        const members = killed.members.map((other) => ({
+          ...other,
+          metrics: alterReading(other.metrics, (metrics) => ({
+            ...metrics,
+            links: new Map([...metrics.links, [standing.status.memberId, { isUp: false, breaks: 1 }]]),
+          })),
+        }));
+        return {
+          scenario: sentence("discover/scenario.member-down"),
+          snapshot: { ...killed, members },
+          recoveries: [{ action: "etcd/replace-member", targets: [member] }],
+        };
+      }),
+};

@@ -1,0 +1,39 @@
+import { sentence } from "../../../contract/sentence";
+import { alterReading, type PreflightSupport } from "../shared/preflight";
+import { activeOf, isAt, type HdfsSnapshot } from "./snapshot";
+import { isAutomatic } from "./takeover";
+
+/** Longer than the failover controllers are given to fence. */
+const silentMs = 600_000;
+
+export const hdfsPreflight: PreflightSupport<HdfsSnapshot> = {
+  routine: ["hdfs/restart-daemon", "hdfs/failover", "hdfs/rolling-restart"],
+  roleObjections: ["hdfs/is-active", "hdfs/controls-active"],
+  outages: (simulator) => {
+    const { now } = simulator;
+    const active = activeOf(now);
+    if (active === null) return [];
+    const { member } = active;
+    const lost = simulator.disconnect(now.daemons.filter(({ node }) => node === active.node).map((one) => one.member));
+    const dataNodes = lost.dataNodes.map((dataNode) => ({
+      ...dataNode,
+      answer: alterReading(dataNode.answer, (answer) => ({
+        ...answer,
+        nameNodes: answer.nameNodes.map((one) => (isAt(active.site, one.address) ? { ...one, silentMs } : one)),
+      })),
+    }));
+    // The lost NameNode's ZooKeeper session has expired, which releases the election lock.
+    const controllers = lost.controllers.map((controller) => ({
+      ...controller,
+      servers: controller.servers.map((server) => ({ ...server, lock: alterReading(server.lock, () => "") })),
+    }));
+    const hostLost = {
+      scenario: sentence("discover/scenario.host-down", { member }),
+      snapshot: { ...lost, dataNodes, controllers },
+      recoveries: [{ action: "hdfs/take-over" }],
+    };
+    if (isAutomatic(now) !== false) return [hostLost];
+    const scenario = sentence("discover/scenario.leader-down", { member });
+    return [hostLost, { scenario, snapshot: simulator.kill([member]), recoveries: [{ action: "hdfs/make-active" }] }];
+  },
+};

@@ -1,0 +1,48 @@
+import { sentence } from "../../../contract/sentence";
+import { alterReading, type PreflightSupport } from "../shared/preflight";
+import { replicationOf } from "../shared/redis-server/server";
+import { nodeById, type ClusterSnapshot, type Shard } from "./snapshot";
+
+export const redisClusterPreflight: PreflightSupport<ClusterSnapshot> = {
+  routine: ["redis-cluster/failover", "redis-cluster/restart-node", "redis-cluster/rolling-restart"],
+  roleObjections: ["redis-cluster/fail-over-first"],
+  outages: (simulator) => {
+    const { now } = simulator;
+    const loseMasters = (shards: readonly Shard[], action: string) => {
+      const masters = shards.flatMap(({ master }) => nodeById(now, master.id)?.member ?? []);
+      const killed = simulator.kill(masters);
+      const isLost = (id: string): boolean => shards.some(({ master }) => master.id === id);
+      const snapshot = {
+        ...killed,
+        nodes: killed.nodes.map((node) => ({
+          ...node,
+          state: alterReading(node.state, (state) => ({ ...state, isOk: false })),
+        })),
+        shards: killed.shards.map((shard) =>
+          isLost(shard.master.id) ? { ...shard, master: { ...shard.master, failure: "agreed" as const } } : shard,
+        ),
+      };
+      const scenario = sentence("discover/scenario.leader-down", { member: masters.join(", ") });
+      return {
+        scenario,
+        snapshot,
+        recoveries: [{ action, targets: shards.flatMap((shard) => chooseCandidate(now, shard)) }],
+      };
+    };
+    // With fewer than three shards, losing one master already loses the majority.
+    const votable = now.shards.length < 3 ? [] : now.shards;
+    return [
+      ...votable.map((shard) => loseMasters([shard], "redis-cluster/forced-failover")),
+      ...(now.shards.length === 0 ? [] : [loseMasters(now.shards, "redis-cluster/takeover")]),
+    ];
+  },
+};
+
+/** The most advanced replica, which is the one that a failover would be allowed to promote. */
+function chooseCandidate({ nodes }: ClusterSnapshot, { master }: Shard): readonly string[] {
+  return nodes
+    .filter(({ own }) => own?.masterId === master.id)
+    .toSorted((one, other) => (replicationOf(other)?.offsetBytes ?? 0) - (replicationOf(one)?.offsetBytes ?? 0))
+    .slice(0, 1)
+    .map(({ member }) => member);
+}

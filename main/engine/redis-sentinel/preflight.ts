@@ -1,0 +1,29 @@
+import { sentence } from "../../../contract/sentence";
+import { alterReading, type PreflightSupport } from "../shared/preflight";
+import { dataAt, type Sentinel, type SentinelSnapshot } from "./snapshot";
+
+export const redisSentinelPreflight: PreflightSupport<SentinelSnapshot> = {
+  routine: ["redis-sentinel/failover", "redis-sentinel/restart-member", "redis-sentinel/rolling-restart"],
+  roleObjections: ["redis-sentinel/fail-over-first"],
+  outages: (simulator) => {
+    const { now } = simulator;
+    const master = now.told === null ? null : dataAt(now, now.told.address);
+    if (master === null) return [];
+    const killed = simulator.kill([master.member]);
+    // With a quorum the sentinels fail over without Evenkeel, so its recovery is for the case in which they have none.
+    const loseQuorum = (sentinel: Sentinel): Sentinel => ({
+      ...sentinel,
+      master: alterReading(sentinel.master, (seen) => ({ ...seen, flags: ["s_down", "master", "disconnected"] })),
+      quorum: alterReading(sentinel.quorum, () => ({ usableCount: 1, lacksQuorum: true, lacksMajority: true })),
+    });
+    const sentinels = killed.sentinels.map(loseQuorum);
+    const members = killed.members.map((one) => sentinels.find(({ member }) => member === one.member) ?? one);
+    return [
+      {
+        scenario: sentence("discover/scenario.no-quorum", { member: master.member }),
+        snapshot: { ...killed, sentinels, members },
+        recoveries: [{ action: "redis-sentinel/failover-after-loss" }],
+      },
+    ];
+  },
+};
