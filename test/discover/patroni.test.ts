@@ -107,7 +107,7 @@ function discovered(clusters: readonly RecordedCluster[], from: string): ReturnT
     ({
       node,
       ready: () => Promise.resolve(),
-      state: () => ({ state: "ready", account: "root" }),
+      state: () => ({ state: "ready", account: "root", isRoot: true }),
       run: ({ argv }: { readonly argv: readonly string[] }) => {
         const asked = on(node).find(({ member }) => argv.includes(`/etc/${String(member.settings.port)}.yml`));
         const text =

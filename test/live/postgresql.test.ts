@@ -134,7 +134,9 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     );
 
   it("live: postgresql / A: finds all servers from a standby, and asks for their password once", async () => {
-    const found = await console.discover("p2");
+    // A named user connects over TCP. The installation scenarios cover peer authentication.
+    const service = { user: "postgres", certFile: "", keyFile: "" };
+    const found = await console.ask("discovery:start", { discoveryId: "live", login: { host: "p2" }, service });
     expect(found.problems).toEqual([]);
     const [cluster] = found.clusters;
     expect(cluster?.members.map(({ member }) => member)).toEqual(all);
@@ -297,24 +299,12 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     try {
       await asAdmin.keep(console.cluster(), "postgresql");
       await asAdmin.until(isWell);
-      const lines: string[] = [];
-      for (;;) {
-        const run = await asAdmin.recover("postgresql/restart-server", standby);
-        if (run.state === "done") break;
-        const told = run.steps.flatMap(({ reason }) =>
-          reason?.facts.sudoers === undefined ? [] : [reason.facts.sudoers],
-        );
-        expect([told.length, lines]).toEqual([1, lines.filter((line) => !told.includes(line))]);
-        lines.push(...told.map(String));
-        await lab.run(standby, `cat >${allowed} <<'END'\n${lines.join("\n")}\nEND`);
-        if (
-          (await asAdmin.read()).members.some(
-            ({ role }) => role.state === "known" && role.value === "postgresql/role.stopped",
-          )
-        )
-          await lab.run(standby, `systemctl start ${unit}`);
-        await asAdmin.until(isWell);
-      }
+      const refused = await asAdmin.plan("postgresql/restart-server", standby);
+      const objections = refused.state === "refused" ? refused.objections : [];
+      expect(objections.map(({ code }) => code)).toEqual(["control/sudo-missing"]);
+      const lines = String(objections[0]?.facts.sudoers).split("\n");
+      await lab.run(standby, `cat >${allowed} <<'END'\n${lines.join("\n")}\nEND`);
+      expect(outcome(await asAdmin.recover("postgresql/restart-server", standby))).toBe("done");
       expect(lines).toEqual([
         expect.stringMatching(/^admin ALL=\(root\) NOPASSWD: \S*systemctl stop postgresql@15-main.service$/),
         expect.stringMatching(/^admin ALL=\(root\) NOPASSWD: \S*systemctl start postgresql@15-main.service$/),

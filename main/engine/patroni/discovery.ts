@@ -2,8 +2,12 @@ import { sentence, type Sentence } from "../../../contract/sentence";
 import { urlOf } from "../../probe/parse/url";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovery, DiscoveryAsk, HostProcess, Discovered } from "../engine";
+import { quote } from "../../ssh/quote";
+import { dialAddress } from "../shared/control/container";
+import { processPath } from "../shared/control/host-access";
 import { foundTogether } from "../shared/found-together";
 import { isLoopback } from "../shared/loopback";
+import { isAccountRefused } from "../shared/postgresql-server/socket";
 import { controlText } from "../shared/service-control";
 import { givenTls, inClearOrTls } from "../shared/tls";
 import { parseCluster, parseStatus, type ListedMember } from "./answers";
@@ -43,16 +47,14 @@ async function lookAt(
 ): Promise<Discovered> {
   const file =
     process.argv.slice(1).findLast((word) => /\.ya?ml$|^\//.test(word) && !/patroni(\.py)?$/.test(word)) ?? "";
-  const output = await access.run(
-    { argv: ["/bin/sh", "-c", configurationScript, "sh", String(process.pid), file] },
-    { deadlineMs: 15_000, maxBytes: 1 << 18 },
+  const { configuration, fileAccount, problems } = await readConfiguration(
+    access,
+    ask,
+    process,
+    processPath(process, file),
   );
-  const configuration = parseConfiguration(output.stdout);
-  const problems: Sentence[] = configuration.isReadable
-    ? []
-    : [sentence("patroni/configuration-closed", { node: access.node })];
   const server = serverOf(process, processes, configuration);
-  const configured = settingsOf(access, ask, process, configuration, server);
+  const configured = { ...settingsOf(access, ask, process, configuration, server), fileAccount };
   const siteOf = (settings: PatroniSite["settings"]): PatroniSite => ({ member: "", node: access.node, settings });
   try {
     // A configuration that may not be read does not tell whether it takes TLS.
@@ -95,6 +97,31 @@ async function lookAt(
     const member = { node: access.node, settings: configured };
     const place = configuredIn(configuration, scope);
     return { members: [{ clusterKeys, clusterName: scope, configured: place, member }], peers: [], problems };
+  }
+}
+
+/** Reads as Patroni's account where sudo allows it, because the file holds passwords and is seldom readable for others. */
+async function readConfiguration(
+  access: NodeAccess,
+  ask: DiscoveryAsk,
+  process: HostProcess,
+  file: string,
+): Promise<{ readonly configuration: Configuration; readonly fileAccount: string; readonly problems: Sentence[] }> {
+  const argv = ["/bin/sh", "-c", configurationScript, "sh", String(process.pid), file] as const;
+  const limits = { deadlineMs: 15_000, maxBytes: 1 << 18 };
+  const runAs = process.container == null ? process.account || "postgres" : "root";
+  const state = access.state();
+  const needsSudo = state.state === "ready" && !state.isRoot && state.account !== runAs;
+  const closed = sentence("patroni/configuration-closed", { node: access.node });
+  try {
+    const output = await (needsSudo ? access.read(quote(argv), { ...limits, runAs }) : access.run({ argv }, limits));
+    const configuration = parseConfiguration(output.stdout);
+    return { configuration, fileAccount: needsSudo ? runAs : "", problems: configuration.isReadable ? [] : [closed] };
+  } catch (error) {
+    const reason = ask.reasonOf(error);
+    if (!isAccountRefused(reason)) throw error;
+    const configuration = parseConfiguration((await access.run({ argv }, limits)).stdout);
+    return { configuration, fileAccount: "", problems: configuration.isReadable ? [] : [closed, reason] };
   }
 }
 
@@ -165,8 +192,7 @@ function settingsOf(
   const postgres = addressOf(configuration.postgresAddress ?? ask.address, server.port === 0 ? 5432 : server.port);
   const store = storeOf(configuration, addressOf(configuration.connectAddress ?? ask.address, 8008).host);
   return {
-    host: dialled(listen.host),
-    port: listen.port,
+    ...dialAddress(process.service, dialled(listen.host), listen.port),
     ...givenTls(ask),
     ...(ask.given.certFile === "" &&
       configuration.certFile !== null &&
@@ -186,6 +212,8 @@ function settingsOf(
     user: ask.given.user || "postgres",
     database: "postgres",
     postgresTls: false,
+    peerAccount: "",
+    fileAccount: "",
     account: process.account === "" ? "postgres" : process.account,
     control: controlText(process.service),
     processName: process.name,
@@ -221,12 +249,21 @@ async function withLogin(
     return tried;
   };
   const overTcp = { ...settings, socketDirectory: "" };
-  const mayUseSocket = ask.given.user === "" && settings.socketDirectory !== "";
-  try {
-    return await (mayUseSocket ? asked(settings) : Promise.reject(new Error("a user was given")));
-  } catch {
-    return inClearOrTls(ask, (postgresTls) => asked({ ...overTcp, postgresTls })).catch(() => overTcp);
+  const state = access.state();
+  const isOwnAccount = state.state === "ready" && state.account === settings.account;
+  const overSocket = ask.given.user === "" && settings.socketDirectory !== "" ? [settings] : [];
+  const asPeer = isOwnAccount ? [] : overSocket.map((direct) => ({ ...direct, peerAccount: settings.account }));
+  for (const tried of [...overSocket, ...asPeer]) {
+    // A refusal only rules out this way. If the last way fails too, every poll reports why.
+    if (
+      await asked(tried).then(
+        () => true,
+        () => false,
+      )
+    )
+      return tried;
   }
+  return inClearOrTls(ask, (postgresTls) => asked({ ...overTcp, postgresTls })).catch(() => overTcp);
 }
 
 function isOwn(listed: ListedMember, settings: PatroniSite["settings"], address: string): boolean {

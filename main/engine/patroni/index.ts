@@ -26,6 +26,7 @@ import { switchover } from "./recovery/switchover";
 import { patroniSettings } from "./settings";
 import { snapshotMembers } from "./snapshot";
 import { patroniIfGone } from "./if-gone";
+import { patroniVersions } from "./versions";
 import { patroniTolerance } from "./tolerance";
 
 /** PostgreSQL kept by Patroni, over its REST API; tried on 3.0. */
@@ -38,6 +39,7 @@ export const patroni = defineEngine(
     probes: patroniProbes,
     snapshot: snapshotMembers,
     members: patroniMembers,
+    versions: patroniVersions,
     health: patroniHealth,
     balance: patroniBalance,
     consistency: patroniConsistency,

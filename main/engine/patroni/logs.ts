@@ -1,4 +1,6 @@
 import type { EngineLogs } from "../engine";
+import { hostPath } from "../shared/control/container";
+import { controlLogSources } from "../shared/control/logs";
 import { hostTimeBy } from "../shared/log-time";
 import { controlOf } from "../shared/service-control";
 import type { patroniSettings } from "./settings";
@@ -11,11 +13,8 @@ import type { patroniSettings } from "./settings";
  */
 export const patroniLogs: EngineLogs<typeof patroniSettings> = {
   sources: ({ settings }) => {
-    const control = controlOf(settings.control);
-    return [
-      ...(control?.kind === "systemd" ? [{ kind: "journal", unit: control.unit } as const] : []),
-      ...(settings.logFile === "" ? [] : [{ kind: "file", path: settings.logFile } as const]),
-    ];
+    const file = settings.logFile === "" ? null : hostPath(controlOf(settings.control), settings.logFile);
+    return [...controlLogSources(settings.control), ...(file === null ? [] : [{ kind: "file", path: file } as const])];
   },
   timeOf: hostTimeBy(/^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})/),
   patterns: [

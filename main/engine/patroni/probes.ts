@@ -2,6 +2,8 @@ import { sentence, type Code } from "../../../contract/sentence";
 import { parseHttpAnswer } from "../../probe/parse/http-answer";
 import { NotThere, ParseError, type Ask, type Probe } from "../../probe/probe";
 import { activityProbe, type Activity } from "../shared/process-activity";
+import { hostPath } from "../shared/control/container";
+import { controlOf } from "../shared/service-control";
 import { askedBy, serverProbes, type ServerProbes } from "../shared/postgresql-server/probes";
 import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 import {
@@ -68,6 +70,7 @@ export function patroniProbes(site: PatroniSite): PatroniProbes {
   const { settings } = site;
   const login = serverLoginOf(site);
   const process = { name: settings.processName, words: ["patroni"], control: settings.control };
+  const asAccount = settings.fileAccount === "" ? {} : { runAs: settings.fileAccount };
   const get = <T>(path: string, parse: (text: string) => T, everyMs = 0): Probe<T> => ({
     ask: rest(site, "GET", path),
     parse,
@@ -80,16 +83,22 @@ export function patroniProbes(site: PatroniSite): PatroniProbes {
     settings: get("/config", parseSettings),
     history: get("/history", parseHistory, 30_000),
     server: askedBy(login)(serverStatement, parseServer),
-    ...serverProbes("patroni", login, settings.dataDirectory),
+    ...serverProbes(
+      "patroni",
+      login,
+      hostPath(controlOf(settings.control), settings.dataDirectory) ?? "",
+      settings.fileAccount,
+    ),
     postmaster: {
       ask: {
         kind: "read",
         script: settings.dataDirectory === "" ? "echo unasked" : postmasterScript(settings.dataDirectory),
+        ...asAccount,
       },
       parse: settings.dataDirectory === "" ? unasked("patroni/data-directory-unknown") : parsePostmaster,
     },
     liveness: {
-      ask: { kind: "read", script: livenessScript(process) },
+      ask: { kind: "read", script: livenessScript(process), ...asAccount },
       parse: parseLiveness,
     },
     activity: activityProbe(process, settings.port),

@@ -1,5 +1,8 @@
 import type { HttpCall, HttpLogin, PostgresLogin, Tls } from "../../probe/probe";
 import type { SettingFields, Site } from "../engine";
+import { findContainer, hostPath } from "../shared/control/container";
+import { buildContainerSocketTarget, buildSocketTarget } from "../shared/postgresql-server/socket";
+import { controlOf } from "../shared/service-control";
 import { tlsOf, tlsSettings } from "../shared/tls";
 
 /** What is known of one member: a Patroni process and the PostgreSQL it keeps. Discovery fills it in. */
@@ -23,6 +26,10 @@ export const patroniSettings = {
   dataDirectory: { kind: "text", default: "" },
   user: { kind: "text", default: "postgres" },
   database: { kind: "text", default: "postgres" },
+  /** The account that opens PostgreSQL's socket, for peer authentication; empty for the login's own. */
+  peerAccount: { kind: "text", default: "" },
+  /** The account that reads the data directory and the process table, through sudo; empty for the login's own. */
+  fileAccount: { kind: "text", default: "" },
   /** PostgreSQL is asked over TLS. */
   postgresTls: { kind: "flag", default: false },
   /** The account Patroni and PostgreSQL run as. */
@@ -64,10 +71,14 @@ export function rest(
 }
 
 export function serverLoginOf({ settings }: PatroniSite): PostgresLogin {
-  const { socketDirectory, postgresHost, postgresPort, user, database, postgresTls } = settings;
+  const { socketDirectory, postgresHost, postgresPort, user, database, postgresTls, peerAccount } = settings;
+  const control = controlOf(settings.control);
+  const volume = findContainer(control) === null ? null : hostPath(control, settings.dataDirectory);
   const target =
     socketDirectory === ""
       ? ({ kind: "tcp", host: postgresHost, port: postgresPort } as const)
-      : ({ kind: "socket", path: `${socketDirectory}/.s.PGSQL.${postgresPort}` } as const);
+      : volume === null
+        ? buildSocketTarget(socketDirectory, postgresPort, peerAccount)
+        : buildContainerSocketTarget(socketDirectory, postgresPort, volume);
   return { target, user, database, ...(postgresTls && { tls: noFiles }) };
 }

@@ -1,4 +1,4 @@
-import type { ServerState } from "./probes";
+import type { Replica, ServerState } from "./probes";
 
 /** Whom the commits of a primary wait for. */
 export interface WaitedFor {
@@ -17,4 +17,20 @@ export function waitedFor({ synchronousStandbyNames: wanted, commitsAlone, activ
 export function synchronousNeed(names: string): number {
   const found = /^\s*(?:(?:first|any)\s+)?(\d+)\s*\(/i.exec(names);
   return found?.[1] === undefined ? 1 : Number(found[1]);
+}
+
+/** The names in `synchronous_standby_names`, without their quotes. */
+export function listSynchronousNames(setting: string): readonly string[] {
+  const list = /^\s*(?:(?:first|any)\s+)?\d+\s*\((.*)\)\s*$/is.exec(setting)?.[1] ?? setting;
+  return [...list.matchAll(/"((?:[^"]|"")*)"|[^\s,]+/g)].map(([bare, quoted]) => quoted?.replaceAll('""', '"') ?? bare);
+}
+
+/** PostgreSQL compares standby names without regard to case. */
+export function isListedAsSynchronous(setting: string, name: string): boolean {
+  return listSynchronousNames(setting).some((listed) => listed === "*" || listed.toLowerCase() === name.toLowerCase());
+}
+
+export function countSynchronous(replicas: readonly Replica[]): number {
+  return replicas.filter(({ state, syncState }) => state === "streaming" && ["sync", "quorum"].includes(syncState))
+    .length;
 }

@@ -1,211 +1,237 @@
 import { sentence, type Sentence } from "../../../contract/sentence";
+import { parseRows, type Row } from "../../probe/parse/rows";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovery, DiscoveryAsk, Discovered, HostProcess } from "../engine";
+import { findContainer } from "../shared/control/container";
 import { foundTogether } from "../shared/found-together";
+import { isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
-import { parseRows, type Row } from "../../probe/parse/rows";
 import { givenTls, inClearOrTls } from "../shared/tls";
-import { byHand, loginOf } from "./settings";
+import { parseConnection, selectWithoutSecrets } from "./conninfo";
+import { findServers, isPostgres, type FoundSocket, type HostServers } from "./find-servers";
+import { byHand, loginOf, type PostgresqlSite } from "./settings";
+import { findHostPath } from "./tools";
 
-/** Finds postmasters by the pid file of the directory they run in; their children share the directory and have other numbers. */
-const findScript = `
-for p in /proc/[0-9]*; do
- name=; read -r name <"$p/comm" || continue
- case $name in postgres|postmaster) ;; *) continue ;; esac
- d=$(readlink "$p/cwd") || { echo closed; continue; }
- [ -r "$d/postmaster.pid" ] || { echo closed; continue; }
- read -r owner <"$d/postmaster.pid"
- [ "$owner" = "\${p#/proc/}" ] || continue
- echo "server $owner"; echo "exe $(readlink "$p/exe")"; echo "account $(stat -c %U "$p")"; echo "output $(readlink "$p/fd/1")"
- [ ! -e "$d/patroni.dynamic.json" ] || echo patroni
- while read -r line; do echo "pidfile $line"; done <"$d/postmaster.pid"
-done 2>/dev/null
-`.trim();
-
-export interface FoundServer {
-  readonly pid: number;
-  readonly dataDirectory: string;
-  readonly port: number;
-  readonly socketDirectory: string;
-  readonly listenAddress: string;
-  readonly binDirectory: string;
-  readonly account: string;
-  readonly logFile: string;
-  /** Patroni keeps it: it leaves a file of its own in the data directory. */
-  readonly isKeptByPatroni: boolean;
-}
-
-/**
- * ```
- * server 57
- * exe /usr/lib/postgresql/15/bin/postgres
- * account postgres
- * output /var/log/postgresql/postgresql-15-main.log
- * pidfile 57
- * pidfile /var/lib/postgresql/15/main
- * pidfile 1795496961
- * pidfile 5432
- * pidfile /var/run/postgresql
- * pidfile *
- * ```
- */
-export function parseFound(text: string): { readonly servers: readonly FoundServer[]; readonly closedCount: number } {
-  const lines = text.split("\n");
-  const starts = lines.flatMap((line, index) => (line.startsWith("server ") ? [index] : []));
-  const servers = starts.flatMap((start, at): readonly FoundServer[] => {
-    const block = lines.slice(start, starts[at + 1] ?? lines.length);
-    const valuesOf = (word: string): readonly string[] =>
-      block.filter((line) => line.startsWith(`${word} `) || line === word).map((line) => line.slice(word.length + 1));
-    const [pid = "", dataDirectory = "", , port = "", socketDirectory = "", listenAddress = ""] = valuesOf("pidfile");
-    const program = valuesOf("exe")[0] ?? "";
-    if (dataDirectory === "" || !/^\d+$/.test(port) || program === "") return [];
-    const output = valuesOf("output")[0] ?? "";
-    return [
-      {
-        pid: Number(pid),
-        dataDirectory,
-        port: Number(port),
-        socketDirectory,
-        listenAddress,
-        binDirectory: program.replace(/\/[^/]*$/, ""),
-        account: valuesOf("account")[0] ?? "postgres",
-        // A pipe or a socket is no file to append to.
-        logFile: output.startsWith("/") && !output.startsWith("/dev/") ? output : "",
-        isKeptByPatroni: block.includes("patroni"),
-      },
-    ];
-  });
-  return { servers, closedCount: lines.filter((line) => line === "closed").length };
-}
-
-/** What keeps a server. A systemd unit of another name is what somebody's login or script runs in, and is not stopped for it. */
-function controlOfServer({ pid }: FoundServer, processes: readonly HostProcess[]): string {
-  const service = processes.find((process) => process.pid === pid)?.service;
-  if (service === undefined || service.kind === "plain") return byHand;
-  return service.kind !== "systemd" || /postgres|pgsql/i.test(service.unit) ? controlText(service) : byHand;
-}
+type Settings = PostgresqlSite["settings"];
+type Login = Pick<Settings, "socketDirectory" | "user" | "peerAccount">;
 
 export const postgresqlDiscovery: Discovery = {
   processNames: ["postgres", "postmaster"],
   look: async (access, ask) => {
-    const output = await access.run({ argv: ["/bin/sh", "-c", findScript] }, { deadlineMs: 15_000, maxBytes: 1 << 20 });
-    const found = parseFound(output.stdout);
-    // A recovery of ours would fight Patroni, which promotes and demotes by its own key; its clusters are found as Patroni's.
-    const own = found.servers.filter(({ isKeptByPatroni }) => !isKeptByPatroni);
-    const processes = own.length === 0 ? [] : await ask.processes();
-    const sighted = await Promise.all(
-      own.map((server) => lookAt(access, ask, server, controlOfServer(server, processes))),
-    );
-    const keptByPatroni = found.servers
+    const { node } = access;
+    const { servers, closedSockets, refusals } = await findServers(access, ask);
+    const processes = await ask.processes();
+    // A recovery would fight Patroni, which promotes and demotes by its leader key. Its clusters are found by its own engine.
+    const own = servers.filter(({ isKeptByPatroni }) => !isKeptByPatroni);
+    const underPatroni = servers
       .filter(({ isKeptByPatroni }) => isKeptByPatroni)
-      .map(({ dataDirectory }) => sentence("postgresql/left-to-patroni", { node: access.node, dataDirectory }));
-    const closed =
-      found.servers.length === 0 && found.closedCount > 0
-        ? [sentence("postgresql/servers-closed", { node: access.node })]
-        : [];
-    const together = foundTogether(sighted);
-    return { ...together, problems: [...closed, ...keptByPatroni, ...together.problems] };
+      .map(({ dataDirectory }) => sentence("postgresql/left-to-patroni", { node, dataDirectory }));
+    const closed = closedSockets.filter((socket) => !isStartedByPatroni(socket, processes));
+    const together = foundTogether(
+      await Promise.all([
+        ...own.map((server) => inspectServer(access, ask, server, processes)),
+        ...closed.map((socket) => inspectClosedServer(access, ask, socket, processes)),
+      ]),
+    );
+    const onlyPatroni = closed.length === 0 && closedSockets.length > 0;
+    const missingRights = (onlyPatroni ? [] : refusals).flatMap(({ account, reason }) => [
+      reason,
+      describeMissingRights(access, account),
+    ]);
+    return { ...together, problems: [...missingRights, ...underPatroni, ...together.problems] };
   },
 };
 
-const identityStatement = `SELECT (SELECT system_identifier FROM pg_control_system()) AS system_identifier,
- current_setting('cluster_name') AS cluster_name,
- substring((SELECT setting FROM pg_settings WHERE name = 'primary_conninfo') FROM '(?:^|\\s)host\\s*=\\s*''?([^''\\s]+)') AS upstream,
- (SELECT sender_host FROM pg_stat_wal_receiver) AS sender_host,
- (SELECT setting FROM pg_settings WHERE name = 'config_file') AS config_file`;
-const peersStatement = "SELECT application_name, host(client_addr) AS client_address FROM pg_stat_replication";
+function readLoginAccount(access: NodeAccess): string {
+  const state = access.state();
+  return state.state === "ready" ? state.account : "";
+}
 
-async function lookAt(
+function describeMissingRights(access: NodeAccess, runAs: string): Sentence {
+  const account = readLoginAccount(access);
+  return sentence("postgresql/rights-missing", {
+    node: access.node,
+    account,
+    runAs,
+    sudoers: `${account} ALL=(${runAs}) NOPASSWD: ALL`,
+    grant: `CREATE ROLE "${account}" LOGIN; GRANT pg_monitor TO "${account}";`,
+  });
+}
+
+function isStartedByPatroni({ port }: FoundSocket, processes: readonly HostProcess[]): boolean {
+  return processes.some(
+    ({ argv }) => argv.includes(`--port=${port}`) && argv.some((word) => word.startsWith("--cluster_name=")),
+  );
+}
+
+function buildSettings(
+  ask: DiscoveryAsk,
+  server: Omit<HostServers["servers"][number], "pid" | "isKeptByPatroni">,
+  process: HostProcess | undefined,
+): Settings {
+  const { dataDirectory, binDirectory, account, logFile, fileAccount } = server;
+  const service = process?.service;
+  const container = findContainer(service ?? null);
+  // Other servers reach a container at its published port.
+  const published = container?.ports.find(({ port }) => port === server.port);
+  const listenAddress = published?.host ?? server.listenAddress;
+  const isEverywhere = ["*", "", "0.0.0.0", "::"].includes(listenAddress);
+  const bridgeAddress = published === undefined && container?.address ? container.address : null;
+  const host = bridgeAddress ?? (isEverywhere ? ask.address : listenAddress);
+  return {
+    host,
+    otherAddresses: isEverywhere ? ask.addresses.filter((one) => one !== host).join(",") : "",
+    port: published?.hostPort ?? server.port,
+    socketDirectory: "",
+    socketPort: published === undefined || published.hostPort === server.port ? 0 : server.port,
+    dataDirectory,
+    configFile: "",
+    binDirectory,
+    account: container === null ? account : "root",
+    control: service === undefined || service.kind === "plain" ? byHand : controlText(service),
+    logFile,
+    user: "postgres",
+    database: "postgres",
+    peerAccount: "",
+    fileAccount,
+    ...givenTls(ask),
+  };
+}
+
+function inspectServer(
   access: NodeAccess,
   ask: DiscoveryAsk,
-  server: FoundServer,
-  control: string,
+  server: HostServers["servers"][number],
+  processes: readonly HostProcess[],
 ): Promise<Discovered> {
+  const { node } = access;
+  const process = processes.find(({ pid }) => pid === server.pid);
+  const settings = buildSettings(ask, server, process);
+  const { dataDirectory, socketDirectory } = server;
+  if (findHostPath({ member: "", node, settings }, dataDirectory) === null) {
+    const problems = [sentence("postgresql/data-not-on-volume", { node, dataDirectory })];
+    return Promise.resolve({ members: [], peers: [], problems });
+  }
+  const overTcp = { socketDirectory: "", user: ask.given.user || "postgres", peerAccount: "" };
+  if (ask.given.user !== "" || socketDirectory === "") return identify(access, ask, settings, [overTcp]);
+  const isInContainer = process?.container != null;
+  const peerAccount = isInContainer || server.account !== readLoginAccount(access) ? settings.account : "";
+  // The official images name the superuser after POSTGRES_USER; initdb names it after the account.
+  const superuser = isInContainer ? (process.environment?.["POSTGRES_USER"] ?? "postgres") : server.account;
+  const users = [...new Set([superuser, "postgres"])];
+  // The login's own connection is tried first where it could work, because it needs no relay.
+  const direct = isInContainer || peerAccount === "" ? [] : [{ socketDirectory, user: "postgres", peerAccount: "" }];
+  return identify(access, ask, settings, [
+    ...direct,
+    ...users.map((user) => ({ socketDirectory, user, peerAccount })),
+    overTcp,
+  ]);
+}
+
+/** Without access to its files a server can still be monitored, if the login has a database role. It cannot be recovered. */
+function inspectClosedServer(
+  access: NodeAccess,
+  ask: DiscoveryAsk,
+  { owner, directory, port }: FoundSocket,
+  processes: readonly HostProcess[],
+): Promise<Discovered> {
+  const unknown = { dataDirectory: "", binDirectory: "", logFile: "", fileAccount: "", listenAddress: "*" };
+  const settings = buildSettings(ask, { ...unknown, account: owner, port, socketDirectory: directory }, undefined);
+  const logins =
+    ask.given.user === ""
+      ? [readLoginAccount(access), "postgres"].map((user) => ({ socketDirectory: directory, user, peerAccount: "" }))
+      : [{ socketDirectory: "", user: ask.given.user, peerAccount: "" }];
+  return identify(access, ask, settings, logins, (dataDirectory) => {
+    const process = processes.find(
+      ({ name, argv }) => isPostgres(name) && argv.some((word) => word.replace(/\/$/, "") === dataDirectory),
+    );
+    const binDirectory = process?.argv[0]?.replace(/\/?[^/]*$/, "") ?? "";
+    return {
+      dataDirectory,
+      binDirectory,
+      control: buildSettings(ask, { ...settings, listenAddress: "*" }, process).control,
+    };
+  });
+}
+
+/** Before 11 the receiver has no `sender_host`, and before 12 `primary_conninfo` is no setting. */
+const identityStatement = `SELECT (SELECT system_identifier FROM pg_control_system()) AS system_identifier,
+ (SELECT ${selectWithoutSecrets("c")} FROM coalesce((SELECT setting FROM pg_settings WHERE name = 'primary_conninfo'),
+  (SELECT conninfo FROM pg_stat_wal_receiver)) c WHERE pg_is_in_recovery()) AS upstream,
+ (SELECT to_jsonb(r) ->> 'sender_host' FROM pg_stat_wal_receiver r) AS sender_host,
+ current_setting('listen_addresses') AS listen_addresses,
+ (SELECT setting FROM pg_settings WHERE name = 'config_file') AS config_file,
+ (SELECT setting FROM pg_settings WHERE name = 'data_directory') AS data_directory`;
+
+/** A logical subscriber is connected to a database, and is not part of the cluster. */
+const peersStatement = `SELECT r.application_name, host(r.client_addr) AS client_address
+FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) WHERE a.datid IS NULL`;
+
+/** Tries the logins in order. `complete` supplies settings that only the server itself could report. */
+async function identify(
+  access: NodeAccess,
+  ask: DiscoveryAsk,
+  found: Settings,
+  logins: readonly Login[],
+  complete?: (dataDirectory: string) => Partial<Settings>,
+): Promise<Discovered> {
+  const { node } = access;
+  const query = async (settings: Settings, statement: string): Promise<readonly Row[]> => {
+    const login = loginOf({ member: "", node, settings });
+    return parseRows("the server's identity", await ask.call({ kind: "postgres", login, statement }));
+  };
   const problems: Sentence[] = [];
-  for (const login of loginsFor(access, server, ask.given.user)) {
-    const inClear = { ...login, ...givenTls(ask), ...settingsOf(server, ask), control, configFile: "" };
+  for (const login of logins)
     try {
-      const settings = await inClearOrTls(ask, async (tls) => {
-        const tried = { ...inClear, tls };
-        const call = loginOf({ member: "", node: access.node, settings: tried });
-        await ask.call({ kind: "postgres", login: call, statement: "SELECT 1" });
-        return tried;
+      const { settings, identity } = await inClearOrTls(ask, async (tls) => {
+        const tried = { ...found, ...login, tls };
+        return { settings: tried, identity: (await query(tried, identityStatement))[0] };
       });
-      const asked = loginOf({ member: "", node: access.node, settings });
-      const rows = async (statement: string): Promise<readonly Row[]> =>
-        parseRows("the server's identity", await ask.call({ kind: "postgres", login: asked, statement }));
-      const [identity] = await rows(identityStatement);
       const clusterKey = identity?.textOrNull("system_identifier");
       if (identity === undefined || clusterKey == null) continue;
+      const dataDirectory = identity.textOrNull("data_directory");
+      const grant = sentence("postgresql/grant-missing", {
+        node,
+        user: login.user,
+        grant: `GRANT pg_monitor TO "${login.user}";`,
+      });
+      if (dataDirectory === null && complete !== undefined) return { members: [], peers: [], problems: [grant] };
       const configFile = identity.textOrNull("config_file") ?? "";
-      const replicas = await rows(peersStatement);
-      const upstream = [identity.textOrNull("sender_host"), identity.textOrNull("upstream")].filter(
-        (name) => name !== null,
-      );
-      const peers = [
-        upstream,
-        ...replicas.map((row) =>
-          [row.textOrNull("application_name"), notLoopback(row.textOrNull("client_address"))].filter(
-            (name) => name !== null,
-          ),
-        ),
-      ];
+      const host = chooseHost(settings.host, identity.text("listen_addresses"), ask);
+      const member = { node, settings: { ...settings, ...complete?.(dataDirectory ?? ""), configFile, host } };
       return {
-        members: [
-          {
-            clusterKeys: [clusterKey],
-            clusterName: "postgresql",
-            member: { node: access.node, settings: { ...settings, configFile } },
-          },
-        ],
-        peers: peers.filter((names) => names.length > 0).map((names) => ({ names })),
-        problems: [],
+        members: [{ clusterKeys: [clusterKey], clusterName: "postgresql", member }],
+        peers: listPeers(identity, await query(settings, peersStatement)),
+        problems: dataDirectory === null ? [grant] : [],
       };
     } catch (error) {
       problems.push(ask.reasonOf(error));
     }
-  }
   return { members: [], peers: [], problems };
 }
 
-function settingsOf(
-  server: FoundServer,
-  { address, addresses }: DiscoveryAsk,
-): Record<"host" | "otherAddresses" | "dataDirectory" | "binDirectory" | "account" | "logFile", string> & {
-  port: number;
-} {
-  const isEverywhere = ["*", "", "0.0.0.0", "::"].includes(server.listenAddress);
-  const { dataDirectory, binDirectory, account, logFile, port } = server;
-  const host = isEverywhere ? address : server.listenAddress;
-  return {
-    host,
-    otherAddresses: isEverywhere ? addresses.filter((one) => one !== host).join(",") : "",
-    port,
-    dataDirectory,
-    binDirectory,
-    account,
-    logFile,
-  };
+/** postmaster.pid names only the first listen address, often `localhost`, at which no standby could reach the server. */
+function chooseHost(first: string, listenAddresses: string, { address }: DiscoveryAsk): string {
+  if (!isLoopback(first)) return first;
+  const listed = listenAddresses.split(",").map((one) => one.trim());
+  if (listed.some((one) => ["*", "0.0.0.0", address].includes(one)) && !isLoopback(address)) return address;
+  return listed.find((one) => !["", "*", "0.0.0.0", "::"].includes(one) && !isLoopback(one)) ?? first;
 }
 
-/** The socket first: it lets in the login's own account by its name, and on many hosts everybody; who the person named, before anybody else. */
-function loginsFor(
-  access: NodeAccess,
-  server: FoundServer,
-  given: string,
-): readonly { socketDirectory: string; user: string; database: string }[] {
-  const state = access.state();
-  const own = state.state === "ready" ? state.account : "";
-  const database = "postgres";
-  if (given !== "") return [{ socketDirectory: "", user: given, database }];
-  const overSocket = server.socketDirectory === "" ? [] : own === server.account ? [own, "postgres"] : ["postgres"];
-  return [
-    ...[...new Set(overSocket)].map((user) => ({ socketDirectory: server.socketDirectory, user, database })),
-    { socketDirectory: "", user: "postgres", database },
-  ];
-}
-
-/** A connection from the same machine names no other. */
-function notLoopback(address: string | null): string | null {
-  return address === null || address.startsWith("127.") || address === "::1" ? null : address;
+function listPeers(identity: Row, replicas: readonly Row[]): Discovered["peers"] {
+  const configured = parseConnection(identity.textOrNull("upstream")).get("host")?.split(",") ?? [];
+  const senderHost = identity.textOrNull("sender_host");
+  const upstreams = configured.length > 1 ? configured.map((host) => [host]) : [[senderHost, ...configured]];
+  const standbys = replicas.flatMap((row) => {
+    const [name, address] = [row.textOrNull("application_name"), row.textOrNull("client_address")];
+    // These names are PostgreSQL's and Debian's defaults, and belong to no host.
+    const isDefault = name === null || /^walreceiver$|^pg_|\//.test(name);
+    // A connection from the same machine names no other host.
+    return [[isDefault ? null : name, address === null || isLoopback(address) ? null : address]];
+  });
+  return [...upstreams, ...standbys]
+    .map((names) => ({
+      names: names.filter((name) => name !== null).filter((name) => name !== "" && !name.startsWith("/")),
+    }))
+    .filter(({ names }) => names.length > 0);
 }

@@ -3,22 +3,28 @@ import { sentence } from "../../../contract/sentence";
 import { successionIfGone } from "../shared/succession";
 import { waitedFor } from "./commits";
 import { failoverForetold } from "./readiness";
+import { findLowLimit, rankStandbys } from "./recovery/candidates";
 import { heldByPause, mayBePrimary } from "./recovery/judges";
-import { isStreamingFrom, receivedBytes, solePrimary, standbysOf, type Server, type ServersSnapshot } from "./snapshot";
+import { isStreamingFrom, solePrimary, type Server, type ServersSnapshot } from "./snapshot";
 import { followersOfClones } from "./strangers";
 import { hasNoPrimary } from "./tolerance";
 
 /** Nobody takes over by itself here: a person fails over, or a tool that is not known here. */
 export function postgresqlIfGone(snapshot: ServersSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const primary = solePrimary(snapshot);
-  const standbys = [...standbysOf(snapshot)].sort(byReceived);
+  const standbys = rankStandbys(snapshot);
   const left = standbys.filter(({ member }) => !ended.has(member));
   if (hasNoPrimary(snapshot)) return standbys.map((one) => withoutPrimary(one, left));
   if (primary === null || standbys.some(({ standing }) => standing.state.activity === null)) return [];
   const clones = followersOfClones(snapshot);
   const heirs = left
     .filter((one) => !clones.includes(one))
-    .filter((one) => isStreamingFrom(one.standing.state, primary.standing.state) && heldByPause(one) === null)
+    .filter(
+      (one) =>
+        isStreamingFrom(one.standing.state, primary.standing.state) &&
+        heldByPause(one) === null &&
+        findLowLimit(snapshot, one) === null,
+    )
     .map(({ member }) => member);
   const succession = {
     leader: primary.member,
@@ -34,10 +40,6 @@ export function postgresqlIfGone(snapshot: ServersSnapshot, ended: ReadonlySet<s
   return isEachNeeded === null
     ? ofPrimary
     : [...ofPrimary, ...standbys.map(({ member }): IfGone => ({ member, level: "critical", outcome }))];
-}
-
-function byReceived(one: Server, other: Server): number {
-  return (receivedBytes(other) ?? 0) - (receivedBytes(one) ?? 0);
 }
 
 /** Nobody took over yet: who still could. */

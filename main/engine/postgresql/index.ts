@@ -15,6 +15,7 @@ import { postgresqlPreflight } from "./preflight";
 import { postgresqlProbes } from "./probes";
 import { dropSlot } from "./recovery/drop-slot";
 import { failover, failoverOnAttestation } from "./recovery/failover";
+import { fencePrimary } from "./recovery/fence-primary";
 import { postgresqlJudges } from "./recovery/judges";
 import { notUnderPatroni } from "./recovery/not-under-patroni";
 import { rejoin } from "./recovery/rejoin";
@@ -29,6 +30,7 @@ import { switchover } from "./recovery/switchover";
 import { postgresqlSettings } from "./settings";
 import { snapshotServers } from "./snapshot";
 import { postgresqlIfGone } from "./if-gone";
+import { postgresqlVersions } from "./versions";
 import { postgresqlTolerance } from "./tolerance";
 
 /** PostgreSQL with streaming replication. */
@@ -41,6 +43,7 @@ export const postgresql = defineEngine(
     probes: postgresqlProbes,
     snapshot: snapshotServers,
     members: postgresqlMembers,
+    versions: postgresqlVersions,
     health: postgresqlHealth,
     balance: postgresqlBalance,
     consistency: postgresqlConsistency,
@@ -54,6 +57,7 @@ export const postgresql = defineEngine(
       startStandby,
       failover,
       failoverOnAttestation,
+      fencePrimary,
       rejoin,
       rewind,
       rebuild,

@@ -1,6 +1,7 @@
 import type { EngineLogs } from "../engine";
-import { controlOf } from "../shared/service-control";
+import { controlLogSources } from "../shared/control/logs";
 import { inCommonForm, type postgresqlSettings } from "./settings";
+import { findHostDirectory, findHostPath } from "./tools";
 
 /**
  * With the usual log_line_prefix `%m [%p]`:
@@ -17,14 +18,15 @@ function timeOf(line: string): string | null {
 
 /** Message texts of PostgreSQL 15 to 18; translated servers are not understood. */
 export const postgresqlLogs: EngineLogs<typeof postgresqlSettings> = {
-  sources: (site) => {
-    const { logFile, control, dataDirectory } = inCommonForm(site).settings;
-    const service = controlOf(control);
+  sources: (stored) => {
+    const site = inCommonForm(stored);
+    const { logFile, control } = site.settings;
+    const file = logFile === "" ? null : findHostPath(site, logFile);
     return [
       // With the logging collector what the server itself writes ends when that begins, and the file changes each day.
-      { kind: "listed", list: `${dataDirectory}/current_logfiles`, word: "stderr" },
-      ...(logFile === "" ? [] : [{ kind: "file", path: logFile } as const]),
-      ...(service?.kind === "systemd" ? [{ kind: "journal", unit: service.unit } as const] : []),
+      { kind: "listed", list: `${findHostDirectory(site)}/current_logfiles`, word: "stderr" },
+      ...(file === null ? [] : [{ kind: "file", path: file } as const]),
+      ...controlLogSources(control),
     ];
   },
   timeOf,

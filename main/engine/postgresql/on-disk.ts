@@ -30,8 +30,10 @@ export type StartLock = (typeof startLocks)[number];
 export const ownLock = "# Evenkeel:";
 
 interface OnDisk {
-  /** The first line of its standby.signal; null where there is no such file. */
+  /** The first line of its standby.signal; null where there is no such file. Before 12 a recovery.conf takes its place. */
   readonly standbyMark: string | null;
+  /** From PG_VERSION, if that could be read. */
+  readonly majorVersion?: number;
   /** The login may not look into the data directory: what is said of files in it is not known. */
   readonly isDirectoryClosed: boolean;
   /** What keeps it from being started the next time. A recovery.conf in a directory that is closed is not seen. */
@@ -53,7 +55,8 @@ interface OnDisk {
  */
 export function livenessScript(dataDirectory: string, unitFile: string): string {
   return `d=${quote([dataDirectory])} unit=${quote([unitFile])}
-signal() { [ ! -e "$d/standby.signal" ] || { mark=; [ -r "$d/standby.signal" ] && read -r mark <"$d/standby.signal"; echo "standby $mark"; }; }
+version=; [ ! -r "$d/PG_VERSION" ] || read -r version <"$d/PG_VERSION"; case $version in 9.*|10|11) old=yes ;; *) old= ;; esac
+signal() { [ -z "$old" ] || [ ! -e "$d/recovery.conf" ] || echo standby; [ ! -e "$d/standby.signal" ] || { mark=; [ -r "$d/standby.signal" ] && read -r mark <"$d/standby.signal"; echo "standby $mark"; }; }
 slot() { slot=; [ ! -r "$d/postgresql.auto.conf" ] || while read -r line; do case $line in primary_slot_name*=*) slot=$line;; esac; done <"$d/postgresql.auto.conf"
  [ -z "$slot" ] || echo "slot \${slot#*=}"
  for s in "$d/pg_replslot/"*; do [ -d "$s" ] && echo "keeps \${s##*/}"; done; }
@@ -84,7 +87,8 @@ if [ -z "$name" ]; then none stale
 elif [ "/proc/$pid/cwd" -ef "$d" ] || { [ "$name" = postgres ] && [ ! -e "/proc/$pid/cwd/." ]; }; then read -r line <"/proc/$pid/stat"; echo "running $line"; signal
 else none stale; fi; fi
 [ ! -e "$d/patroni.dynamic.json" ] || echo patroni
-[ ! -e "$d/recovery.conf" ] || { line=; [ -r "$d/recovery.conf" ] && read -r line <"$d/recovery.conf"
+[ -z "$version" ] || echo "version $version"
+[ -n "$old" ] || [ ! -e "$d/recovery.conf" ] || { line=; [ -r "$d/recovery.conf" ] && read -r line <"$d/recovery.conf"
  case $line in ${quote([ownLock])}*) echo own ;; *) echo recovery.conf ;; esac; }
 [ ! "$unit" -ef /dev/null ] || echo masked
 ${uptimeScript}`;
@@ -109,7 +113,9 @@ ${uptimeScript}`;
 export function parseLiveness(text: string): Liveness {
   const [line = "", ...rest] = text.trim().split("\n");
   const signal = rest.find((one) => one.startsWith("standby"));
+  const version = /^version (\d+)/m.exec(text)?.[1];
   const onDisk: OnDisk = {
+    ...(version !== undefined && { majorVersion: Number(version) }),
     standbyMark: signal === undefined ? null : signal.replace(/^standby ?/, ""),
     isDirectoryClosed: rest.includes("shut"),
     locks: startLocks.filter((lock) => rest.includes(lock)),

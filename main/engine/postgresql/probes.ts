@@ -1,11 +1,17 @@
 import { parseRows, type Row } from "../../probe/parse/rows";
-import { ParseError, type Probe } from "../../probe/probe";
+import { ParseError, type Ask, type Probe, type Reading } from "../../probe/probe";
+import { quote } from "../../ssh/quote";
 import { addressesScript, parseAddresses } from "../shared/host-addresses";
 import { keeperProbe, type Keeper } from "../shared/keeper";
 import { activityBehind, parseActivity, type Activity as ProcessActivity } from "../shared/process-activity";
 import { askedBy, serverProbes, type ServerProbes } from "../shared/postgresql-server/probes";
 import { workColumns, workIn, type Work } from "../shared/postgresql-server/work";
 import { controlOf } from "../shared/service-control";
+import { parseConnection, selectHasSecrets, selectWithoutSecrets } from "./conninfo";
+import { parseNames, rewindRolesStatement, unloggedStatement } from "./recovery-probes";
+import { buildStoredSettingsScript, parseStoredSettings, type StoredSettings } from "./stored-settings";
+import { buildWalTimelineScript, parseWalTimeline } from "./wal-timeline";
+import { findHostDirectory, findHostPath } from "./tools";
 import { managersProbe } from "./other-managers";
 import { inCommonForm, loginOf, type PostgresqlSite } from "./settings";
 import {
@@ -25,6 +31,8 @@ export interface Activity {
   readonly lockWaitCount: number;
   /** Commits that have waited for a synchronous standby for three seconds: shorter ones are the price of every commit. */
   readonly commitWaitCount: number;
+  /** Statements older than three seconds that wait to write WAL or to extend a table; null in recordings that predate it. */
+  readonly diskWaitCount: number | null;
   readonly idleInTransactionCount: number;
   readonly oldestIdleInTransactionMs: number | null;
   /** Age of the transaction of a client that was begun first; null where none is open. */
@@ -41,9 +49,15 @@ export interface ServerState extends Work {
   readonly timeline: number | null;
   /** On a primary where it writes; null on a standby. */
   readonly writeBytes: number | null;
+  /** How far a primary's WAL is on disk. */
+  readonly flushBytes: number | null;
   readonly receiveBytes: number | null;
   readonly replayBytes: number | null;
   readonly receiver: { readonly status: string; readonly senderHost: string; readonly senderPort: number } | null;
+  /** Age of the receiver's last message. Its status stays `streaming` until wal_receiver_timeout, even if the sender is gone. */
+  readonly receiverSilentMs: number | null;
+  /** Settings that must not be lower on a standby than on its primary, by name. */
+  readonly limits: Readonly<Record<string, number>>;
   readonly startedAt: number;
   readonly maxConnections: number;
   /** Null for a login without pg_read_all_stats, which sees nothing of other accounts' sessions; nor of a receiver and of replicas. */
@@ -56,38 +70,26 @@ export interface ServerState extends Work {
   readonly commitsAlone: boolean;
   /** The connection string to its primary without a password; null where the login may not see it. */
   readonly primaryConnection: string | null;
-  /** The string holds a password, which is not read and so cannot be written again. */
+  /** The string holds a password, which no probe reads. */
   readonly primaryConnectionHasPassword: boolean;
   readonly primarySlotName: string;
   /** It can take WAL from an archive (restore_command, from 12 on). */
   readonly hasArchive: boolean;
 }
 
-/** Keywords of libpq whose values are secrets; a `passfile` and an `sslkey` are only paths. */
-const secretWords = "(ssl)?password|oauth_client_secret|scram_(client|server)_key";
-
-/** `word = value` as libpq reads it: a value in quotes or up to a space, and a backslash before any character that is to stand for itself. */
-const connectionWord = String.raw`(\w+)\s*=\s*('(?:[^'\\]|\\.)*'?|(?:[^\s\\]|\\.)*)`.replaceAll("'", "''");
-
-/**
- * A connection string without its secrets, taken apart by the server itself, so that none ever leaves it. A string may also be an address:
- * `postgresql://user:password@host/?password=…`.
- */
-function withoutPassword(setting: string): string {
-  return String.raw`CASE WHEN ${setting} ~ '^postgres(ql)?://' THEN regexp_replace(regexp_replace(${setting},
-  '^(\w+://[^:@/]*):[^@/]*@', '\1@'), '([?&])(${secretWords})=[^&]*', '\1\2=', 'gi')
-  WHEN ${setting} IS NOT NULL THEN (SELECT coalesce(string_agg(w.part[1] || '=' || w.part[2], ' ' ORDER BY w.at), '')
-   FROM regexp_matches(${setting}, '${connectionWord}', 'g') WITH ORDINALITY w(part, at) WHERE w.part[1] !~* '^(${secretWords})$') END`;
-}
-
-function hasPassword(setting: string): string {
-  return String.raw`(CASE WHEN ${setting} ~ '^postgres(ql)?://' THEN ${setting} ~* '^\w+://[^:@/]*:[^@/]*@|[?&](${secretWords})='
-  ELSE EXISTS (SELECT FROM regexp_matches(${setting}, '${connectionWord}', 'g') w(part) WHERE w.part[1] ~* '^(${secretWords})$') END)`;
-}
+/** A standby needs each of these at least as high as its primary. */
+const limitNames = [
+  "max_connections",
+  "max_worker_processes",
+  "max_wal_senders",
+  "max_prepared_transactions",
+  "max_locks_per_transaction",
+];
 
 /**
  * The timeline is not taken from pg_control_checkpoint(): that lags until the next checkpoint and names the old timeline
  * right after a promotion (15 and 18). A primary tells it in the name of the file it writes, a standby in its receiver.
+ * Before 12 `primary_conninfo` is no setting, so the receiver's copy is used; before 11 the receiver has no `sender_host`.
  * To a login without pg_read_all_stats pg_stat_activity gives nulls, which would count as nobody: it gets no row of them here.
  */
 const stateStatement = `SELECT pg_is_in_recovery() AS in_recovery,
@@ -98,9 +100,15 @@ const stateStatement = `SELECT pg_is_in_recovery() AS in_recovery,
  CASE WHEN NOT pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0') END AS write_bytes,
  CASE WHEN pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_last_wal_receive_lsn(), '0/0') END AS receive_bytes,
  CASE WHEN pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_last_wal_replay_lsn(), '0/0') END AS replay_bytes,
- r.status AS receiver_status, r.sender_host, r.sender_port,
+ CASE WHEN NOT pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_current_wal_flush_lsn(), '0/0') END AS flush_bytes,
+ r.status AS receiver_status, to_jsonb(r) ->> 'sender_host' AS sender_host, to_jsonb(r) ->> 'sender_port' AS sender_port,
+ round(extract(epoch FROM clock_timestamp() - r.last_msg_receipt_time) * 1000) AS receiver_silent_ms,
+ ${limitNames
+   .slice(1)
+   .map((name) => `current_setting('${name}') AS ${name}`)
+   .join(", ")},
  round(extract(epoch FROM pg_postmaster_start_time()) * 1000) AS started_at,
- a.connections, current_setting('max_connections') AS max_connections, a.lock_waits, a.commit_waits,
+ a.connections, current_setting('max_connections') AS max_connections, a.lock_waits, a.commit_waits, a.disk_waits,
  a.idle_in_transaction, a.idle_in_transaction_ms, a.longest_transaction_ms,
  d.hit_blocks, d.read_blocks,
  ${workColumns},
@@ -108,12 +116,14 @@ const stateStatement = `SELECT pg_is_in_recovery() AS in_recovery,
  current_setting('synchronous_standby_names') AS synchronous_standby_names,
  (SELECT setting IN ('off', 'local') AND source IN ('configuration file', 'command line') FROM pg_settings
   WHERE name = 'synchronous_commit') AS commits_alone,
- ${withoutPassword("c.setting")} AS primary_connection, ${hasPassword("c.setting")} AS has_password,
- coalesce(s.setting, '') AS primary_slot_name
+ ${selectWithoutSecrets("coalesce(c.setting, r.conninfo)")} AS primary_connection, ${selectHasSecrets("c.setting")} AS has_password,
+ coalesce(s.setting, r.slot_name, '') AS primary_slot_name
 FROM (SELECT sum(blks_hit) AS hit_blocks, sum(blks_read) AS read_blocks FROM pg_stat_database) d
 LEFT JOIN (SELECT count(*) FILTER (WHERE backend_type = 'client backend') AS connections,
   count(*) FILTER (WHERE wait_event_type = 'Lock') AS lock_waits,
   count(*) FILTER (WHERE wait_event = 'SyncRep' AND clock_timestamp() - query_start > interval '3 s') AS commit_waits,
+  count(*) FILTER (WHERE backend_type = 'client backend' AND wait_event ~* '^(WAL(Write|Sync|Init|Insert|BufMapping)|DataFileExtend)'
+   AND clock_timestamp() - query_start > interval '3 s') AS disk_waits,
   count(*) FILTER (WHERE state LIKE 'idle in transaction%') AS idle_in_transaction,
   round(extract(epoch FROM max(clock_timestamp() - xact_start)
    FILTER (WHERE backend_type = 'client backend' AND pid <> pg_backend_pid())) * 1000) AS longest_transaction_ms,
@@ -142,7 +152,10 @@ export function parseState(text: string): ServerState {
     writeBytes: row.numberOrNull("write_bytes"),
     receiveBytes: row.numberOrNull("receive_bytes"),
     replayBytes: row.numberOrNull("replay_bytes"),
+    flushBytes: readOptional(row, "flush_bytes"),
     receiver: receiverOf(row),
+    receiverSilentMs: readOptional(row, "receiver_silent_ms"),
+    limits: Object.fromEntries(limitNames.filter((name) => row.has(name)).map((name) => [name, row.number(name)])),
     startedAt: row.number("started_at"),
     maxConnections: row.number("max_connections"),
     activity: activityOf(row),
@@ -159,6 +172,11 @@ export function parseState(text: string): ServerState {
   };
 }
 
+/** For columns that older recordings lack. */
+function readOptional(row: Row, column: string): number | null {
+  return row.has(column) ? row.numberOrNull(column) : null;
+}
+
 function activityOf(row: Row): Activity | null {
   const connectionCount = row.numberOrNull("connections");
   if (connectionCount === null) return null;
@@ -166,6 +184,7 @@ function activityOf(row: Row): Activity | null {
     connectionCount,
     lockWaitCount: row.number("lock_waits"),
     commitWaitCount: row.number("commit_waits"),
+    diskWaitCount: readOptional(row, "disk_waits"),
     idleInTransactionCount: row.number("idle_in_transaction"),
     oldestIdleInTransactionMs: row.numberOrNull("idle_in_transaction_ms"),
     longestTransactionMs: row.numberOrNull("longest_transaction_ms"),
@@ -175,7 +194,12 @@ function activityOf(row: Row): Activity | null {
 function receiverOf(row: Row): ServerState["receiver"] {
   const status = row.textOrNull("receiver_status");
   if (status === null) return null;
-  return { status, senderHost: row.textOrNull("sender_host") ?? "", senderPort: row.numberOrNull("sender_port") ?? 0 };
+  const configured = parseConnection(row.textOrNull("primary_connection"));
+  return {
+    status,
+    senderHost: row.textOrNull("sender_host") ?? configured.get("host") ?? "",
+    senderPort: row.numberOrNull("sender_port") ?? Number(configured.get("port") ?? 5432),
+  };
 }
 
 /** How a standby replays what it receives; null throughout on a primary. */
@@ -183,7 +207,7 @@ export interface Replay {
   readonly isPaused: boolean | null;
   /** A setting that ends its recovery at some place, as `recovery_target_time`; null for none. Resumed there, it becomes a primary. */
   readonly target: string | null;
-  /** By how much it is told to stay behind (recovery_min_apply_delay). */
+  /** By how much it is told to stay behind (recovery_min_apply_delay). Before 12 SQL does not show it, and no delay is excused. */
   readonly delayMs: number;
   /**
    * Age of the last replayed transaction while there is more to replay, on the clock of whom it receives from; null where it has no receiver,
@@ -213,7 +237,7 @@ export function parseReplay(text: string): Replay {
     isPaused: row.textOrNull("paused") === null ? null : row.flag("paused"),
     // Recordings that are older do not tell.
     target: row.has("target") ? row.textOrNull("target") : null,
-    delayMs: row.number("delay_ms"),
+    delayMs: row.numberOrNull("delay_ms") ?? 0,
     lagMs: lagMs === null ? null : Math.max(0, lagMs),
     heardAt: row.numberOrNull("heard_at"),
   };
@@ -224,6 +248,8 @@ export interface Replica {
   readonly clientAddress: string | null;
   readonly state: string;
   readonly syncState: string;
+  /** A logical subscriber, which is no standby. */
+  readonly isLogical: boolean;
   /** How far it is behind in bytes: what was not yet flushed there, and not yet replayed. */
   readonly flushLagBytes: number | null;
   readonly replayLagBytes: number | null;
@@ -232,9 +258,10 @@ export interface Replica {
 }
 
 const replicationStatement = `SELECT application_name, host(client_addr) AS client_address, state, sync_state,
+ EXISTS (SELECT FROM pg_stat_activity a WHERE a.pid = r.pid AND a.datid IS NOT NULL) AS is_logical,
  pg_wal_lsn_diff(w.lsn, flush_lsn) AS flush_lag_bytes, pg_wal_lsn_diff(w.lsn, replay_lsn) AS replay_lag_bytes,
  round(extract(epoch FROM replay_lag) * 1000) AS replay_lag_ms
-FROM pg_stat_replication, (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_receive_lsn() ELSE pg_current_wal_lsn() END AS lsn) w
+FROM pg_stat_replication r, (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_receive_lsn() ELSE pg_current_wal_lsn() END AS lsn) w
 ORDER BY application_name, pid`;
 
 export function parseReplication(text: string): readonly Replica[] {
@@ -243,6 +270,7 @@ export function parseReplication(text: string): readonly Replica[] {
     clientAddress: row.textOrNull("client_address"),
     state: row.textOrNull("state") ?? "",
     syncState: row.textOrNull("sync_state") ?? "",
+    isLogical: row.has("is_logical") && row.flag("is_logical"),
     flushLagBytes: row.numberOrNull("flush_lag_bytes"),
     replayLagBytes: row.numberOrNull("replay_lag_bytes"),
     replayLagMs: row.numberOrNull("replay_lag_ms"),
@@ -260,6 +288,10 @@ export function parseSizes(text: string): { readonly databaseBytes: number } {
   return { databaseBytes: row.number("bytes") };
 }
 
+function reportsTimeline(state: Reading<ServerState>): boolean {
+  return state.kind === "value" && (!state.value.isInRecovery || state.value.receiver?.status === "streaming");
+}
+
 export interface PostgresqlProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly state: Probe<ServerState>;
   readonly replication: Probe<readonly Replica[]>;
@@ -273,13 +305,26 @@ export interface PostgresqlProbes extends ServerProbes, Readonly<Record<string, 
   readonly controlFile: Probe<ControlFile>;
   /** The latest timeline that it knows of, its own or that of whom it followed. */
   readonly latestTimeline: Probe<number>;
+  readonly walTimeline: Probe<number>;
+  readonly storedSettings: Probe<StoredSettings>;
+  /** Roles that pg_rewind can log in as. */
+  readonly rewindRoles: Probe<readonly string[]>;
+  /** Databases that have unlogged tables. */
+  readonly unlogged: Probe<readonly string[]>;
   /** Tools that may promote a server by themselves. */
   readonly managers: Probe<readonly string[]>;
 }
 
 export function postgresqlProbes(asKept: PostgresqlSite): PostgresqlProbes {
   const site = inCommonForm(asKept);
-  const { dataDirectory, control, port } = site.settings;
+  const { control, port, socketPort, configFile, fileAccount } = site.settings;
+  const dataDirectory = findHostDirectory(site);
+  const asAccount = fileAccount === "" ? {} : { runAs: fileAccount };
+  const read = (script: string): Ask => ({ kind: "read", script, ...asAccount });
+  const settingFiles = [
+    configFile === "" ? null : findHostPath(site, configFile),
+    `${dataDirectory}/postgresql.auto.conf`,
+  ];
   const service = controlOf(control);
   // Where `systemctl mask` puts its link; that of `--runtime` is gone with the next boot and is not looked for.
   const unitFile = service?.kind === "systemd" ? `/etc/systemd/system/${service.unit}` : "/nowhere";
@@ -288,30 +333,39 @@ export function postgresqlProbes(asKept: PostgresqlSite): PostgresqlProbes {
   return {
     state: sql(stateStatement, parseState),
     replication: sql(replicationStatement, parseReplication),
-    ...serverProbes("postgresql", login, dataDirectory),
+    ...serverProbes("postgresql", login, dataDirectory, fileAccount),
     sizes: sql(sizesStatement, parseSizes, sizesEveryMs),
     replay: sql(replayStatement, parseReplay),
     addresses: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses },
-    liveness: { ask: { kind: "read", script: livenessScript(dataDirectory, unitFile) }, parse: parseLiveness },
+    liveness: { ask: read(livenessScript(dataDirectory, unitFile)), parse: parseLiveness },
     activity: {
-      ask: { kind: "read", script: activityBehind("running", livenessScript(dataDirectory, unitFile), port) },
+      ask: read(activityBehind("running", livenessScript(dataDirectory, unitFile), socketPort || port)),
       parse: parseActivity,
       asked: "when-silent",
     },
     keeper: keeperProbe(control),
     controlFile: {
-      ask: {
-        kind: "run",
-        command: { argv: ["od", "-An", "-v", "-tx8", "-N40", `${dataDirectory}/global/pg_control`] },
-      },
+      ask: read(quote(["od", "-An", "-v", "-tx8", "-N40", `${dataDirectory}/global/pg_control`])),
       parse: parseControlFile,
       asked: "for-recoveries",
     },
     latestTimeline: {
-      ask: { kind: "read", script: historyScript(dataDirectory) },
+      ask: read(historyScript(dataDirectory)),
       parse: parseHistory,
       asked: "for-recoveries",
     },
+    walTimeline: {
+      ask: read(buildWalTimelineScript(dataDirectory)),
+      parse: parseWalTimeline,
+      isNeeded: ({ state }) => !reportsTimeline(state as Reading<ServerState>),
+    },
+    storedSettings: {
+      ask: read(buildStoredSettingsScript(settingFiles.filter((file) => file !== null))),
+      parse: parseStoredSettings,
+      isNeeded: ({ state }) => state?.kind !== "value",
+    },
+    rewindRoles: { ...sql(rewindRolesStatement, parseNames), asked: "for-recoveries" },
+    unlogged: { ...sql(unloggedStatement, parseNames), asked: "for-recoveries" },
     managers: managersProbe,
   };
 }

@@ -1,5 +1,7 @@
 import type { SettingFields, Site } from "../engine";
 import type { PostgresLogin } from "../../probe/probe";
+import { findContainer, hostPath } from "../shared/control/container";
+import { buildContainerSocketTarget, buildSocketTarget } from "../shared/postgresql-server/socket";
 import { controlOf } from "../shared/service-control";
 import { tlsOf, tlsSettings } from "../shared/tls";
 
@@ -15,6 +17,9 @@ export const postgresqlSettings = {
   port: { kind: "number", default: 5432 },
   /** Where its Unix socket is; empty when it is reached over TCP. */
   socketDirectory: { kind: "text", default: "" },
+  /** The port in the socket's name, if a container publishes the server under another one; 0 otherwise. */
+  socketPort: { kind: "number", default: 0 },
+  /** As the server sees it, like all paths here. */
   dataDirectory: { kind: "text", default: null },
   /** Where its postgresql.conf is, when not in the data directory; empty where that is not known. */
   configFile: { kind: "text", default: "" },
@@ -28,17 +33,28 @@ export const postgresqlSettings = {
   logFile: { kind: "text", default: "" },
   user: { kind: "text", default: "postgres" },
   database: { kind: "text", default: "postgres" },
+  /** The account that opens the socket, for peer authentication; empty for the login's own. */
+  peerAccount: { kind: "text", default: "" },
+  /** The account that reads the server's files, through sudo; empty for the login's own. */
+  fileAccount: { kind: "text", default: "" },
   ...tlsSettings,
 } as const satisfies SettingFields;
 
 export type PostgresqlSite = Site<typeof postgresqlSettings>;
 
+function chooseTarget(settings: PostgresqlSite["settings"]): PostgresLogin["target"] {
+  const { socketDirectory, host, port, socketPort, peerAccount, dataDirectory } = settings;
+  if (socketDirectory === "") return { kind: "tcp", host, port };
+  const control = controlOf(settings.control);
+  const volume = findContainer(control) === null ? null : hostPath(control, dataDirectory);
+  return volume === null
+    ? buildSocketTarget(socketDirectory, port, peerAccount)
+    : buildContainerSocketTarget(socketDirectory, socketPort || port, volume);
+}
+
 export function loginOf({ settings }: PostgresqlSite): PostgresLogin {
-  const { socketDirectory, host, port, user, database } = settings;
-  const target =
-    socketDirectory === ""
-      ? ({ kind: "tcp", host, port } as const)
-      : ({ kind: "socket", path: `${socketDirectory}/.s.PGSQL.${port}` } as const);
+  const { user, database } = settings;
+  const target = chooseTarget(settings);
   const tls = tlsOf(settings);
   return { target, user, database, ...(tls !== null && { tls }) };
 }

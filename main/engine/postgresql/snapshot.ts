@@ -9,6 +9,8 @@ import { isOutOfConnections } from "../shared/postgresql-server/health";
 import type { Archiving, PreparedTransaction, Slot } from "../shared/postgresql-server/probes";
 import { growthOfSlots, type SlotKeeper } from "../shared/postgresql-server/slots";
 import { keepsRestarting } from "../shared/process-liveness";
+import { parseConnection } from "./conninfo";
+import type { StoredSettings } from "./stored-settings";
 import type { ControlFile, Liveness } from "./on-disk";
 import type { PostgresqlProbes, Replay, Replica, ServerState } from "./probes";
 import { inCommonForm, type PostgresqlSite, type postgresqlSettings } from "./settings";
@@ -35,6 +37,14 @@ export interface Server extends SlotKeeper, Place {
   readonly keeper: Reading<Keeper>;
   readonly controlFile: Reading<ControlFile>;
   readonly latestTimeline: Reading<number>;
+  readonly walTimeline: Reading<number>;
+  readonly storedSettings: Reading<StoredSettings>;
+  readonly rewindRoles: Reading<readonly string[]>;
+  readonly unlogged: Reading<readonly string[]>;
+  /** What the server reports now, or else what it reported last; null if it has not answered since Evenkeel started. */
+  readonly lastState: ServerState | null;
+  /** The state of the poll before this one; null if there was none. */
+  readonly previousState: ServerState | null;
   readonly managers: Reading<readonly string[]>;
   /** Members that have received something from it since the look before. */
   readonly receivers: readonly string[];
@@ -134,6 +144,7 @@ function serverOf(
   receivers: readonly string[],
   sites: readonly PostgresqlSite[],
 ): Server {
+  const previousState = previous?.state.kind === "value" ? previous.state.value : null;
   return {
     site,
     sites,
@@ -142,6 +153,8 @@ function serverOf(
     reachability,
     standing: standingOf(site.member, readings, previous, receivers),
     ...readings,
+    lastState: readings.state.kind === "value" ? readings.state.value : previousState,
+    previousState,
     receivers,
     walBytesPerSecond: previous === undefined ? null : walRate(previous.state, readings.state),
     blocks: previous === undefined ? null : blocksSince(previous.state, readings.state),
@@ -177,6 +190,11 @@ function hungCommits(before: Reading<ServerState>, now: Reading<ServerState>): n
 
 export function isReplayPaused({ replay }: Server): boolean {
   return replay.kind === "value" && replay.value.isPaused === true;
+}
+
+export function isDelayed({ replay, storedSettings }: Server): boolean {
+  if (replay.kind === "value") return replay.value.delayMs > 0;
+  return storedSettings.kind === "value" && storedSettings.value.applyDelay !== null;
 }
 
 function walRate(before: Reading<ServerState>, now: Reading<ServerState>): number | null {
@@ -296,9 +314,10 @@ interface Address {
 }
 
 function upstreamAddress({ receiver, primaryConnection }: ServerState): Address {
+  const configured = parseConnection(primaryConnection);
   return {
-    host: receiver?.senderHost ?? connectionWord(primaryConnection, "host"),
-    port: receiver?.senderPort ?? Number(connectionWord(primaryConnection, "port") ?? 5432),
+    host: receiver?.senderHost ?? configured.get("host") ?? configured.get("hostaddr") ?? null,
+    port: receiver?.senderPort ?? Number(configured.get("port") ?? 5432),
   };
 }
 
@@ -356,13 +375,4 @@ export function isLeftOver({ servers }: ServersSnapshot, standby: Server, slot: 
       other.standing.state.primarySlotName === slot.name &&
       upstreamOf(other.standing.state, servers) === standby,
   );
-}
-
-/** One word of a libpq connection string: `host=10.0.0.5 port=5432 user='re plicator'`. */
-export function connectionWord(connection: string | null, word: string): string | null {
-  const found =
-    connection === null
-      ? null
-      : new RegExp(`(?:^|\\s)${word}\\s*=\\s*(?:'((?:[^'\\\\]|\\\\.)*)'|(\\S+))`).exec(connection);
-  return found?.[1] ?? found?.[2] ?? null;
 }

@@ -82,6 +82,7 @@ export const clusterRules: readonly Rule[] = [
   {
     code: "patroni/MemberUnknownHere",
     level: "watch",
+    findsUnmonitored: true,
     find: ({ view, members }) =>
       (view?.members ?? [])
         .filter(({ name }) => !members.some((member) => member.name === name))

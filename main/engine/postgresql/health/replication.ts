@@ -1,10 +1,10 @@
 import { sentence } from "../../../../contract/sentence";
 import type { Detection, DoubtfulDetection, HealthRule } from "../../engine";
-import { waitedFor } from "../commits";
-import type { Replica } from "../probes";
+import { countSynchronous, waitedFor } from "../commits";
 import { followersOfClones } from "../strangers";
 import {
   followsArchive,
+  isDelayed,
   isReplayPaused,
   primariesOf,
   receivedBytes,
@@ -121,7 +121,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
         const bytes = notReplayedBytes(server);
         const lateMs = lateBy(server);
         // One that is told to stay behind has much to replay, and is late only beyond that time.
-        if (isHeldBack(server) && lateMs < lateWatchMs) return [];
+        if (isDelayed(server) && lateMs < lateWatchMs) return [];
         if (bytes < lagWatchBytes && lateMs < lateWatchMs) return [];
         return [
           {
@@ -151,7 +151,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
       primariesOf(snapshot).flatMap((server): readonly DoubtfulDetection[] => {
         const awaited = waitedFor(server.standing.state);
         if (awaited === null || server.replication.kind !== "value") return [];
-        const has = synchronousCount(server.replication.value);
+        const has = countSynchronous(server.replication.value);
         const { needs } = awaited;
         const { activity } = server.standing.state;
         const sighting = {
@@ -171,22 +171,13 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
 /** That is a finding of its own, and tells how many wait. */
 function lacksSynchronous({ standing, replication }: Server): boolean {
   if (standing.kind !== "primary" || replication.kind !== "value") return false;
-  return synchronousCount(replication.value) < (waitedFor(standing.state)?.needs ?? 0);
-}
-
-function synchronousCount(replicas: readonly Replica[]): number {
-  return replicas.filter(({ state, syncState }) => state === "streaming" && ["sync", "quorum"].includes(syncState))
-    .length;
+  return countSynchronous(replication.value) < (waitedFor(standing.state)?.needs ?? 0);
 }
 
 /** One that has come to a recovery target becomes a primary beside the other when it is told to go on. */
 function wayOn({ replay }: Server): Readonly<Record<string, string>> {
   const target = replay.kind === "value" ? replay.value.target : null;
   return target === null ? { next: "postgresql/replay.resume" } : { next: "postgresql/replay.at-target", target };
-}
-
-function isHeldBack({ replay }: Server): boolean {
-  return replay.kind === "value" && replay.value.delayMs > 0;
 }
 
 function notReplayedBytes({ standing }: Server): number {

@@ -1,16 +1,27 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { Condition } from "../../engine";
-import { solePrimary, standbysOf, upstreamOf, usedSlot, type Server, type ServersSnapshot } from "../snapshot";
+import {
+  isDelayed,
+  solePrimary,
+  standbysOf,
+  upstreamOf,
+  usedSlot,
+  type Server,
+  type ServersSnapshot,
+} from "../snapshot";
 import { objectionsToModel } from "../strangers";
-import { canBeModel, holds, serverIn, slotOf } from "./judges";
+import { canBeModel, serverIn, slotOf } from "./judges";
 import { lockCommands } from "./start-lock";
-import { connectionTo, slotNameOf } from "./steps";
+import { chooseStandbyName } from "../standby-names";
+import { listJoinedConditions } from "./follow";
+import { slotNameOf } from "./steps";
+import { buildUpstream, findCurrentUpstream, holdsOwnSecrets, type Upstream } from "./upstream";
 
 /** What it takes to make a server a standby of the one primary there is, whatever is done to its data before. */
 export interface Joining {
   readonly primary: Server;
   readonly target: Server;
-  readonly connection: string;
+  readonly upstream: Upstream;
   readonly slot: string;
   readonly joined: readonly Condition[];
 }
@@ -18,14 +29,15 @@ export interface Joining {
 export function joiningOf(snapshot: ServersSnapshot, targetName: string): Joining | null {
   const primary = solePrimary(snapshot);
   const target = serverIn(snapshot, targetName);
-  const model = primary === null ? null : modelFor(snapshot, primary);
-  if (primary === null || target === null || model === null) return null;
+  if (primary === null || target === null) return null;
+  const model = findModel(snapshot, primary, target);
+  if (model === undefined) return null;
   return {
     primary,
     target,
-    connection: connectionTo(primary, model, target.member),
+    upstream: buildUpstream(primary, model, chooseStandbyName(target, primary, snapshot.servers)),
     slot: slotNameOf(target),
-    joined: [holds.streams({ member: target.member, primary: primary.member })],
+    joined: listJoinedConditions(target, primary),
   };
 }
 
@@ -34,7 +46,7 @@ export function objectionsToJoin(snapshot: ServersSnapshot): readonly Sentence[]
   if (primary === null) return [sentence("postgresql/no-sole-primary")];
   return [
     ...objectionsToModel(snapshot, primary),
-    ...(modelFor(snapshot, primary) === null ? [sentence("postgresql/no-connection-to-copy")] : []),
+    ...(findModel(snapshot, primary) === undefined ? [sentence("postgresql/no-connection-to-copy")] : []),
   ];
 }
 
@@ -90,8 +102,22 @@ function mayFollowBy(primary: Server, server: Server, { servers }: ServersSnapsh
   return upstream === null || upstream === primary;
 }
 
-/** A connection string that is known to work for replication here: another standby's, or the one the primary used when it was a standby. */
-function modelFor(snapshot: ServersSnapshot, primary: Server): string | null {
-  const server = [...standbysOf(snapshot), primary].find(canBeModel);
-  return server?.state.kind === "value" ? server.state.value.primaryConnection : null;
+/**
+ * The server whose connection the target copies: itself, another standby, or the primary from when it was a standby. The target is stopped
+ * by the time its secrets are needed, so it is its own model only if they can be read from its files.
+ */
+export function findModel(snapshot: ServersSnapshot, primary: Server, target?: Server): Server | undefined {
+  const isUsable = (server: Server): boolean =>
+    canBeModel(server) &&
+    (server !== target || findCurrentUpstream(server).secretsFrom === null || holdsOwnSecrets(server));
+  return [...(target === undefined ? [] : [target]), ...standbysOf(snapshot), primary].find(isUsable);
+}
+
+/** A delayed standby with WAL left to replay has no receiver, and needs no repair. */
+export function objectionsToDelay(server: Server): readonly Sentence[] {
+  if (server.standing.kind !== "standby" || !isDelayed(server)) return [];
+  const { receiveBytes, replayBytes } = server.standing.state;
+  return (receiveBytes ?? 0) > (replayBytes ?? 0)
+    ? [sentence("postgresql/waits-out-delay", { member: server.member })]
+    : [];
 }

@@ -5,7 +5,7 @@ import { layout, processChecks } from "../../shared/member-process";
 import { promotionResumes, type PreparedTransaction, type Slot } from "../../shared/postgresql-server/probes";
 import type { StartLock } from "../on-disk";
 import {
-  connectionWord,
+  isDelayed,
   isReplayPaused,
   isStreamingFrom,
   primariesOf,
@@ -16,7 +16,11 @@ import {
   type ServersSnapshot,
   type Standing,
 } from "../snapshot";
+import { countSynchronous, waitedFor } from "../commits";
+import { parseConnection } from "../conninfo";
 import { objectionsToHistory } from "../strangers";
+import { compareTimelines } from "../timelines";
+import { isLastResort } from "./candidates";
 import { longestRecordBytes, whyPerhapsReplaced } from "./replaced";
 
 interface OfTimeline {
@@ -95,11 +99,21 @@ export const {
       : sentence("postgresql/other-history", { member, timeline: String(state?.timeline ?? "?") });
   },
   streams: (now, { member, primary }: OfMember & { readonly primary: string }) => streamsFrom(now, member, primary),
+  /** The primary has the synchronous standbys that its commits wait for. */
+  commitsComplete: (now, { member }: OfMember) => {
+    const server = serverIn(now, member);
+    if (server?.standing.kind !== "primary") return sentence("postgresql/is-not-primary", { member });
+    const awaited = waitedFor(server.standing.state);
+    if (awaited === null) return null;
+    if (server.replication.kind !== "value") return server.replication.reason;
+    const has = countSynchronous(server.replication.value);
+    return has >= awaited.needs ? null : sentence("postgresql/commits-wait", { member, ...awaited, has });
+  },
   /** From whomever: a standby may feed another. */
   allStream: (now): Sentence | null => {
     const primary = solePrimary(now)?.member;
     if (primary === undefined) return sentence("postgresql/no-sole-primary");
-    const fed = standbysOf(now).filter(({ standing }) => standing.state.receiver?.status === "streaming");
+    const fed = standbysOf(now).filter((one) => one.standing.state.receiver?.status === "streaming" || isDelayed(one));
     const other = now.servers.find(({ member }) => member !== primary && !fed.some((one) => one.member === member));
     return other === undefined ? null : sentence("postgresql/does-not-stream", { member: other.member, primary });
   },
@@ -359,6 +373,12 @@ export function mostAdvanced(snapshot: ServersSnapshot, target: Server): Sentenc
   for (const other of standbysOf(snapshot)) {
     // Positions in another database cluster's WAL are no measure.
     if (objectionsToHistory(target, other).length > 0) continue;
+    // The plan names what only such a standby has, and is then of the highest risk.
+    if (isLastResort(other) && !isLastResort(target)) continue;
+    const later = compareTimelines(other, target);
+    if (later > 0)
+      return sentence("postgresql/another-on-later-timeline", { member: target.member, other: other.member });
+    if (later < 0) continue;
     const received = receivedBytes(other);
     if (received === null) return sentence("postgresql/lag-unknown", { member: other.member });
     if (received > own)
@@ -379,9 +399,7 @@ export function heldByPause(server: Server): Sentence | null {
     : null;
 }
 
-/** Whether the string shows how to log in; a password in it was not read and cannot be written anew. */
-export function canBeModel(server: Server): boolean {
-  if (server.state.kind !== "value") return false;
-  const { primaryConnection, primaryConnectionHasPassword } = server.state.value;
-  return !primaryConnectionHasPassword && connectionWord(primaryConnection, "user") !== null;
+/** Whether its `primary_conninfo` shows how a standby logs in. */
+export function canBeModel({ state }: Server): boolean {
+  return state.kind === "value" && parseConnection(state.value.primaryConnection).size > 0;
 }

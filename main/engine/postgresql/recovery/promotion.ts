@@ -1,43 +1,66 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
-import type { Condition, Step } from "../../engine";
-import type { Server, ServersSnapshot } from "../snapshot";
-import { standbysOf } from "../snapshot";
+import type { PlannedSteps } from "../../engine";
+import { isDelayed, standbysOf, type Server, type ServersSnapshot } from "../snapshot";
+import { follow, listJoinedConditions } from "./follow";
 import { canBeModel, holds } from "./judges";
-import { checkpoint, connectionTo, follow, provideUsedSlot } from "./steps";
+import { isCascading } from "./lost-primary";
+import { checkpoint, provideUsedSlot } from "./steps";
 
-/** What comes after a promotion, whatever led to it: the other standbys follow the new primary, each through a slot of its own. */
-export function regroup(snapshot: ServersSnapshot, target: Server, oldPrimary: string): readonly Step[] {
-  const others = followers(snapshot, target, oldPrimary).filter(canBeModel);
-  return [
-    checkpoint(target),
-    ...others.flatMap((other) => provideUsedSlot(target, other)),
-    ...others.map((other) => follow(other, target, connectionOf(other, target))),
-  ];
+export interface Regrouping extends Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
+  /** Standbys that will stream directly from the new primary as soon as the steps are done. */
+  readonly direct: readonly Server[];
 }
 
-function connectionOf(standby: Server, primary: Server): string {
-  const model = standby.state.kind === "value" ? standby.state.value.primaryConnection : null;
-  return connectionTo(primary, model, standby.member);
+/**
+ * What follows every promotion: the other standbys are pointed at the new primary. A cascading standby keeps its upstream. `diverged`
+ * standbys cannot follow and are left as they are.
+ */
+export function planRegrouping(
+  snapshot: ServersSnapshot,
+  target: Server,
+  oldPrimary: string,
+  diverged: readonly Server[] = [],
+): Regrouping {
+  const others = standbysOf(snapshot).filter(
+    (server) => server.member !== target.member && server.member !== oldPrimary && !diverged.includes(server),
+  );
+  const canFeed = (source: Server): boolean =>
+    source.member === target.member || (canBeModel(source) && !isDelayed(source) && !diverged.includes(source));
+  const cascading = others.filter((server) => isCascading(snapshot, server, canFeed));
+  const moved = others.filter((server) => !cascading.includes(server) && canBeModel(server));
+  const stranded = others.filter((server) => !cascading.includes(server) && !moved.includes(server));
+  const belowTarget = cascading.filter((server) =>
+    isCascading(snapshot, server, ({ member }) => member === target.member),
+  );
+  return {
+    steps: [
+      checkpoint(target),
+      ...moved.flatMap((other) => provideUsedSlot(target, other)),
+      ...moved.flatMap((other) => follow(other, target)),
+    ],
+    warnings: [
+      ...stranded.map(({ member }) => sentence("postgresql/warning.not-repointed", { member })),
+      ...moved.flatMap((other) => warnOfDelay(other, target)),
+    ],
+    goal: [
+      holds.solePrimary(target.member),
+      ...[...moved, ...cascading].flatMap((other) => listJoinedConditions(other, target)),
+    ],
+    direct: [...moved, ...belowTarget].filter((other) => !isDelayed(other)),
+  };
 }
 
-/** Standbys that will have to follow another primary. */
-function followers(snapshot: ServersSnapshot, target: Server, oldPrimary: string): readonly Server[] {
-  return standbysOf(snapshot).filter((server) => server.member !== target.member && server.member !== oldPrimary);
+export function warnOfDelay(standby: Server, primary: Server): readonly Sentence[] {
+  return isDelayed(standby)
+    ? [sentence("postgresql/warning.delayed-follower", { member: standby.member, primary: primary.member })]
+    : [];
 }
 
-/** What will be left as it is, told beforehand. */
-export function regroupWarnings(snapshot: ServersSnapshot, target: Server, oldPrimary: string): readonly Sentence[] {
-  return followers(snapshot, target, oldPrimary)
-    .filter((server) => !canBeModel(server))
-    .map((server) => sentence("postgresql/warning.not-repointed", { member: server.member }));
-}
-
-/** One primary, the target, and every standby that can be pointed at it streams from it. */
-export function regrouped(snapshot: ServersSnapshot, target: Server, oldPrimary: string): readonly Condition[] {
-  return [
-    holds.solePrimary(target.member),
-    ...followers(snapshot, target, oldPrimary)
-      .filter(canBeModel)
-      .map(({ member }) => holds.streams({ member, primary: target.member })),
-  ];
+/** Unlogged tables are not replicated, so they are empty after a promotion. */
+export function warnOfUnloggedTables({ unlogged, member }: Server): readonly Sentence[] {
+  if (unlogged.kind === "value")
+    return unlogged.value.length === 0
+      ? []
+      : [sentence("postgresql/warning.unlogged-tables", { member, databases: unlogged.value.join(", ") })];
+  return unlogged.reason.code.startsWith("wire/") ? [sentence("postgresql/warning.unlogged-unknown", { member })] : [];
 }

@@ -10,7 +10,8 @@ import {
   objectionsToStart,
   slotWarnings,
 } from "./joining";
-import { makeStandby, provideSlot, startServer, dropLeftSlots, markOfStandby } from "./steps";
+import { makeStandby, markOfStandby } from "./follow";
+import { provideSlot, startServer, dropLeftSlots } from "./steps";
 import { unlockIfLocked } from "./start-lock";
 import { nothingToDo } from "../../shared/member-process";
 
@@ -38,14 +39,14 @@ export const rejoin: RecoveryAction<ServersSnapshot> = {
   plan: (snapshot, targetName) => {
     const joining = joiningOf(snapshot, targetName);
     if (joining === null) return nothingToDo;
-    const { primary, target, connection, slot, joined } = joining;
+    const { primary, target, upstream, slot, joined } = joining;
     return {
       steps: [
         ...provideSlot(primary, slot),
-        makeStandby(target, connection, slot),
+        makeStandby(target, upstream, slot),
         // Now that it can start as nothing but a standby.
         ...unlockIfLocked(target, [
-          holds.setAsStandby({ member: target.member, mark: markOfStandby(target, connection, slot) }),
+          holds.setAsStandby({ member: target.member, mark: markOfStandby(target, upstream.connection, slot) }),
         ]),
         startServer(target, [holds.solePrimary(primary.member)], joined),
         ...dropLeftSlots(snapshot, target),

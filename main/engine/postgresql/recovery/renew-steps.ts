@@ -1,94 +1,119 @@
 import { sentence, type Code } from "../../../../contract/sentence";
 import type { Step } from "../../engine";
-import { connectionWord, type Server } from "../snapshot";
+import { formatConnection, parseConnection } from "../conninfo";
+import { wasStandby, type Server } from "../snapshot";
+import { findTimeline } from "../timelines";
+import { isInContainer } from "../tools";
+import { isOlderThan } from "../versions";
+import { appendSettings, standbyMark } from "./follow";
+import type { Joining } from "./joining";
 import { holds } from "./judges";
-import { connectionValue, standbyMark, standbyLines } from "./steps";
+import { buildSettingsEffect } from "./upstream";
 
 const rewindMs = 60 * 60_000;
 const copyMs = 12 * 60 * 60_000;
 
-/**
- * The lock of a failover keeps a server from recovering alone too, which pg_rewind has one do that crashed: it is taken away for the rewind,
- * and put back where that fails. pg_rewind looks before it changes anything, and refuses a server without checksums and without wal_log_hints; one that was not shut
- * down cleanly it first lets recover alone (13 and newer). It takes the primary's own settings along, so ours are written after it.
- * It takes standby.signal away: an empty one comes first of all, so that nothing that breaks off later leaves a second primary to be
- * started. Not after a failure: a server with that file cannot recover alone, and the next pg_rewind would be refused.
- */
-const rewindScript = `program=$1 data=$2 source=$3 mark=$4; shift 4; lock=
-[ ! -e "$data/recovery.conf" ] || { read -r lock <"$data/recovery.conf"; rm "$data/recovery.conf"; } || exit 1
-"$program" --target-pgdata="$data" --source-server="$source" "$@" </dev/null || {
- [ -z "$lock" ] || printf '%s\\n' "$lock" >"$data/recovery.conf"; exit 1; }
-: >"$data/standby.signal" &&
-cat >>"$data/postgresql.auto.conf" && printf '%s\\n' "$mark" >"$data/standby.signal"`;
+/** pg_rewind and pg_basebackup both leave out postmaster.opts, from which the next start takes its options. */
+const saveOptions = 'options=$(cat "$data/postmaster.opts" 2>/dev/null)';
 
-export function rewindToPrimary(target: Server, primary: Server, connection: string, slot: string): Step {
-  const { binDirectory, dataDirectory, configFile } = target.site.settings;
-  const mark = standbyMark("rewound", target, primary, connection, slot);
+/**
+ * Both programs bring the primary's settings and no standby.signal. An empty signal file comes first, so that an interruption leaves
+ * nothing that could start as a second primary.
+ */
+const finishAsStandby = `: >"$data/standby.signal" &&
+{ [ -z "$options" ] || printf '%s\\n' "$options" >"$data/postmaster.opts"; } &&
+${appendSettings} && printf '%s\\n' "$mark" >"$data/standby.signal"`;
+
+/**
+ * A crashed server first recovers in single-user mode, which the lock of a failover would prevent: the lock is removed, and put
+ * back on failure. No standby.signal is written after a failure, because single-user mode refuses that too.
+ */
+const buildRewindScript = (prepare: string): string => `source=$1 mark=$2; shift 2; lock=; ${saveOptions}
+[ ! -e "$data/recovery.conf" ] || { read -r lock <"$data/recovery.conf"; rm "$data/recovery.conf"; } || exit 1
+${prepare}"$bin/pg_rewind" --target-pgdata="$data" --source-server="$source" "$@" </dev/null || {
+ [ -z "$lock" ] || printf '%s\\n' "$lock" >"$data/recovery.conf"; exit 1; }
+${finishAsStandby}`;
+
+/**
+ * Lets a crashed primary recover before pg_rewind does so itself, as it would from version 13. Its checkpoint would recycle the WAL before
+ * the divergence, which pg_rewind then needs. A container's stale pid file names process 1, which exists in every container.
+ */
+function buildCrashRecovery(target: Server): string {
+  const { standing, controlFile, site } = target;
+  if (standing.kind !== "stopped" || wasStandby(target)) return "";
+  if (controlFile.kind === "value" && controlFile.value.isShutDown) return "";
+  const keepWal = isOlderThan(target, 13) ? "wal_keep_segments=65536" : "wal_keep_size=1TB";
+  const removePid = isInContainer(site) ? 'rm -f "$data/postmaster.pid" && ' : "";
+  return `${removePid}"$bin/postgres" --single -D "$data" \${config:+-c "config_file=$config"} -c ${keepWal} template1 </dev/null >/dev/null &&\n`;
+}
+
+export function rewindToPrimary(joining: Joining): Step {
+  const { target, primary, upstream, slot } = joining;
+  const { dataDirectory, configFile } = target.site.settings;
+  const mark = standbyMark("rewound", target, primary, upstream.connection, slot);
   const isElsewhere = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`);
-  return renewStep("postgresql/step.rewind", "postgresql/no-undo.rewound", target, primary, {
+  const login = chooseRewindLogin(joining);
+  const prepare = `${login.isReplicationUser ? "use_secret; " : ""}${buildCrashRecovery(target)}`;
+  return renewStep("postgresql/step.rewind", "postgresql/no-undo.rewound", joining, {
     deadlineMs: rewindMs,
     mark,
-    lines: standbyLines(connection, slot),
-    argv: [
-      "/bin/sh",
-      ...["-c", rewindScript, "sh"],
-      `${binDirectory}/pg_rewind`,
-      dataDirectory,
-      rewindLogin(primary, connection),
-      mark,
-      ...(isElsewhere ? [`--config-file=${configFile}`] : []),
-    ],
+    script: buildRewindScript(prepare),
+    args: [login.connection, mark, ...(isElsewhere ? [`--config-file=${configFile}`] : [])],
   });
 }
 
-/** The old data are kept beside, under a name that nothing has yet, and put back when the copy fails. */
-const copyScript = `program=$1 data=$2 kept=$3 source=$4 slot=$5 mark=$6
-first=$kept number=1; while [ -e "$kept" ] || [ -L "$kept" ]; do number=$((number + 1)); kept=$first-$number; done
-mv -T "$data" "$kept" && echo "The old data are in $kept." || exit 1
-mkdir -m 700 "$data" && "$program" -D "$data" -d "$source" -X stream -c fast -S "$slot" </dev/null || {
- rm -rf "$data"; mv -T "$kept" "$data"; exit 1; }
-: >"$data/standby.signal" &&
-cat >>"$data/postgresql.auto.conf" && printf '%s\\n' "$mark" >"$data/standby.signal"`;
+/**
+ * The old data is kept next to the data directory under an unused name, and is put back if the copy fails. A directory that cannot be
+ * renamed, such as a mount point or a container's volume, keeps the old data inside; base backups skip names that begin with pgsql_tmp.
+ */
+const copyScript = `suffix=$1 source=$2 slot=$3 mark=$4; ${saveOptions}
+data=$(cd "$data" && pwd -P) && cd / || exit 1; use_secret
+unused() { name=$1 number=1; while [ -e "$name" ] || [ -L "$name" ]; do number=$((number + 1)); name=$1-$number; done; echo "$name"; }
+copy() { mkdir -m 700 "$1" && "$bin/pg_basebackup" -D "$1" -d "$source" -X stream -c fast -S "$slot" </dev/null; }
+move() { for file in "$1"/*; do case \${file##*/} in pgsql_tmp.*|lost+found) ;; *) [ ! -e "$file" ] || mv "$file" "$2" || return ;; esac; done; }
+kept=$(unused "$data.$suffix")
+if mv -T "$data" "$kept" 2>/dev/null; then
+ echo "The old data are in $kept."
+ copy "$data" || { rm -rf "$data"; mv -T "$kept" "$data"; exit 1; }
+else
+ kept=$(unused "$data/pgsql_tmp.$suffix") new=$(unused "$data/pgsql_tmp.new")
+ copy "$new" || { rm -rf "$new"; exit 1; }
+ echo "The old data are in $kept."
+ mkdir -m 700 "$kept" && move "$data" "$kept" && : >"$data/standby.signal" && move "$new" "$data" && rm -r "$new" || exit 1
+fi
+${finishAsStandby}`;
 
-export function copyFromPrimary(target: Server, primary: Server, connection: string, slot: string): Step {
-  const { binDirectory, dataDirectory } = target.site.settings;
-  const mark = standbyMark("copied", target, primary, connection, slot);
-  const timeline = primary.standing.kind === "primary" ? primary.standing.state.timeline : null;
-  return renewStep("postgresql/step.copy", "postgresql/no-undo.copied", target, primary, {
+export function copyFromPrimary(joining: Joining): Step {
+  const { target, primary, upstream, slot } = joining;
+  const mark = standbyMark("copied", target, primary, upstream.connection, slot);
+  return renewStep("postgresql/step.copy", "postgresql/no-undo.copied", joining, {
     deadlineMs: copyMs,
     mark,
-    lines: standbyLines(connection, slot),
-    argv: [
-      "/bin/sh",
-      ...["-c", copyScript, "sh", `${binDirectory}/pg_basebackup`, dataDirectory],
-      `${dataDirectory}.before-timeline-${timeline ?? "unknown"}`,
-      connection,
-      slot,
-      mark,
-    ],
+    script: copyScript,
+    args: [`before-timeline-${findTimeline(primary) ?? "unknown"}`, upstream.connection, slot, mark],
   });
 }
 
 interface Renewal {
-  readonly argv: readonly [string, ...string[]];
-  readonly lines: string;
+  readonly script: string;
+  readonly args: readonly string[];
   readonly mark: string;
   readonly deadlineMs: number;
 }
 
-/** That it was done is read from the mark, which is written last; whether it was right the start shows. */
+/** The mark is written last and proves that the step finished. The start that follows shows whether the result works. */
 function renewStep(
   title: Code,
   noUndo: Code,
-  target: Server,
-  primary: Server,
-  { argv, lines, mark, deadlineMs }: Renewal,
+  { target, primary, upstream, slot }: Joining,
+  { script, args, mark, deadlineMs }: Renewal,
 ): Step {
-  const { member, node, site } = target;
+  const { member, node } = target;
+  const otherSettings = { primary_slot_name: slot, recovery_min_apply_delay: findApplyDelay(target) };
   return {
     title: sentence(title, { member, primary: primary.member }),
     node,
-    effect: { kind: "run", command: { argv, stdin: lines, runAs: site.settings.account } },
+    effect: buildSettingsEffect(target, upstream, { script, args, otherSettings, state: "stopped" }),
     undo: { kind: "none", reason: sentence(noUndo, { member }) },
     changes: true,
     deadlineMs,
@@ -97,16 +122,31 @@ function renewStep(
   };
 }
 
-/** pg_rewind reads files of the primary through SQL, as an account that may; the password stands in the passfile of the server's account. */
-function rewindLogin(primary: Server, connection: string): string {
+/** The server keeps its own delay and does not inherit the one in the primary's files. */
+function findApplyDelay({ replay, storedSettings }: Server): string {
+  if (replay.kind === "value") return String(replay.value.delayMs);
+  return (storedSettings.kind === "value" ? storedSettings.value.applyDelay : null) ?? "0";
+}
+
+/**
+ * pg_rewind reads the primary's files through SQL. It logs in as the replication user if that role may, because its credentials are known
+ * to work. Otherwise it logs in as Evenkeel's database user, whose password must be in the passfile of the server's account.
+ */
+export function chooseRewindLogin({ primary, upstream }: Joining): {
+  readonly connection: string;
+  readonly user: string;
+  readonly isReplicationUser: boolean;
+} {
   const { host, port, user, database } = primary.site.settings;
-  const passfile = connectionWord(connection, "passfile");
-  const words = [
-    ["host", host],
-    ["port", String(port)],
-    ["user", user],
-    ["dbname", database],
-    ...(passfile === null ? [] : [["passfile", passfile]]),
-  ];
-  return words.map(([word, value]) => `${word}=${connectionValue(value ?? "")}`).join(" ");
+  const options = new Map(parseConnection(upstream.connection));
+  const replicationUser = options.get("user") ?? "";
+  const capable = primary.rewindRoles.kind === "value" ? primary.rewindRoles.value : [];
+  if (capable.includes(replicationUser)) {
+    options.delete("application_name");
+    options.set("dbname", database);
+    return { connection: formatConnection(options), user: replicationUser, isReplicationUser: true };
+  }
+  const passfile = options.get("passfile");
+  const login = { host, port: String(port), user, dbname: database, ...(passfile !== undefined && { passfile }) };
+  return { connection: formatConnection(Object.entries(login)), user, isReplicationUser: false };
 }

@@ -9,6 +9,8 @@ import {
   type Server,
   type ServersSnapshot,
 } from "../snapshot";
+import { compareTimelines } from "../timelines";
+import { isOlderThan } from "../versions";
 
 /** A checkpoint's record takes some hundred bytes, and the header of a page. */
 export const longestRecordBytes = 1 << 20;
@@ -55,12 +57,17 @@ function whyFollowsAnother(
   const { state } = standing;
   const facts = { member, primary: lost.member };
   if (state.activity === null) return sentence("postgresql/sessions-not-seen");
+  // Before 12 a standby without a receiver does not show its upstream. The history files of all members still show any promotion.
+  if (isOlderThan(standby, 12) && state.receiver === null)
+    return lost.controlFile.kind === "value" ? whyOtherData(standby, lost, lost.controlFile.value) : null;
   if (state.primaryConnection === null) return sentence("postgresql/connection-not-readable", { member });
   const upstream = upstreamOf(state, servers);
   if (upstream === lost && state.receiver?.status === "streaming")
     return sentence("postgresql/standby-still-receives", facts);
   const followsNobody = state.receiver === null && (followsArchive(state) || state.primaryConnection === "");
-  if (upstream !== lost && upstream?.standing.kind !== "standby" && !followsNobody)
+  // The standby missed the failover from that server.
+  const isPredecessor = upstream !== null && compareTimelines(upstream, lost) < 0;
+  if (upstream !== lost && upstream?.standing.kind !== "standby" && !followsNobody && !isPredecessor)
     return sentence("postgresql/may-follow-another", { ...facts, upstream: upstreamName(state, servers) });
   return lost.controlFile.kind === "value" ? whyOtherData(standby, lost, lost.controlFile.value) : null;
 }
@@ -74,7 +81,9 @@ function whyOtherData(
   if (standing.state.systemIdentifier !== systemIdentifier)
     return sentence("postgresql/other-cluster", { member, primary: lost.member });
   // Of one that crashed its files do not tell where it ended.
-  return isShutDown && (receivedBytes(standby) ?? 0) - checkpointBytes > longestRecordBytes
+  return isShutDown &&
+    compareTimelines(standby, lost) >= 0 &&
+    (receivedBytes(standby) ?? 0) - checkpointBytes > longestRecordBytes
     ? sentence("postgresql/has-other-wal", { member })
     : null;
 }

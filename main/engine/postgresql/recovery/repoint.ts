@@ -1,10 +1,12 @@
 import { sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
-import { isLeftOutOf, solePrimary, standbysOf, type ServersSnapshot } from "../snapshot";
+import { isLeftOutOf, solePrimary, standbysOf, upstreamOf, type ServersSnapshot } from "../snapshot";
 import { objectionsToHistory } from "../strangers";
 import { canBeModel, holds, layoutOf, serverIn } from "./judges";
-import { objectionsToSlot, slotWarnings } from "./joining";
-import { connectionTo, follow, provideUsedSlot } from "./steps";
+import { objectionsToDelay, objectionsToSlot, slotWarnings } from "./joining";
+import { follow, listJoinedConditions } from "./follow";
+import { warnOfDelay } from "./promotion";
+import { provideUsedSlot } from "./steps";
 import { nothingToDo } from "../../shared/member-process";
 
 /** Points a standby that does not receive from the primary at it, as after a failover that it was left out of. */
@@ -26,6 +28,7 @@ export const repoint: RecoveryAction<ServersSnapshot> = {
           ...(canBeModel(server) ? [] : [sentence("postgresql/connection-not-readable", { member: server.member })]),
           ...(primary === null ? [] : objectionsToHistory(primary, server)),
           ...objectionsToSlot(snapshot, server),
+          ...(upstreamOf(server.standing.state, snapshot.servers) === primary ? objectionsToDelay(server) : []),
         ],
       }));
   },
@@ -35,18 +38,18 @@ export const repoint: RecoveryAction<ServersSnapshot> = {
     const target = serverIn(snapshot, targetName);
     if (primary === null || target?.standing.kind !== "standby") return nothingToDo;
     const before = target.standing.state.primaryConnection;
-    const connection = connectionTo(primary, before, target.member);
     return {
-      steps: [...provideUsedSlot(primary, target), follow(target, primary, connection)],
+      steps: [...provideUsedSlot(primary, target), ...follow(target, primary)],
       warnings: [
         sentence("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
+        ...warnOfDelay(target, primary),
         ...slotWarnings(snapshot, target),
       ],
       assumptions: [
         ...layoutOf(snapshot),
         ...(before === null ? [] : [holds.pointsAt({ member: target.member, connection: before })]),
       ],
-      goal: [holds.solePrimary(primary.member), holds.streams({ member: target.member, primary: primary.member })],
+      goal: [holds.solePrimary(primary.member), ...listJoinedConditions(target, primary)],
     };
   },
 };

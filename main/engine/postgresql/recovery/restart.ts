@@ -1,6 +1,6 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
-import { isStreamingFrom, solePrimary, type Server, type ServersSnapshot } from "../snapshot";
+import { isDelayed, isStreamingFrom, solePrimary, type Server, type ServersSnapshot } from "../snapshot";
 import { holds, layoutOf, otherPrimaryInReach, serverIn } from "./judges";
 import { objectionsToStart } from "./joining";
 import { backToPrimary, checkpointBeforeStop, startServer, stopServer } from "./steps";
@@ -29,7 +29,8 @@ export const restart: RecoveryAction<ServersSnapshot> = {
     if (server === null || primary === null) return nothingToDo;
     const { member, standing } = server;
     const isPrimary = standing.kind === "primary";
-    const streamed = standing.kind === "standby" && isStreamingFrom(standing.state, primary.standing.state);
+    const streamed =
+      standing.kind === "standby" && !isDelayed(server) && isStreamingFrom(standing.state, primary.standing.state);
     const inRole = isPrimary
       ? [holds.solePrimary(member)]
       : [holds.standby(member), ...(streamed ? [holds.streams({ member, primary: primary.member })] : [])];

@@ -1,17 +1,22 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
 import { followsArchive, isLeftOutOf, solePrimary, type Server, type ServersSnapshot } from "../snapshot";
+import { parseConnection } from "../conninfo";
+import { rewindFunctions } from "../recovery-probes";
 import { objectionsToHistory } from "../strangers";
 import { canBeAttested, holds, layoutOf, mayBePrimary } from "./judges";
 import {
+  findModel,
   joiningOf,
+  objectionsToDelay,
   objectionsToChangeFiles,
   objectionsToJoin,
   objectionsToSlot,
   objectionsToStart,
   slotWarnings,
+  type Joining,
 } from "./joining";
-import { copyFromPrimary, rewindToPrimary } from "./renew-steps";
+import { chooseRewindLogin, copyFromPrimary, rewindToPrimary } from "./renew-steps";
 import { checkpoint, provideSlot, startServer, stopServer, dropLeftSlots } from "./steps";
 import { nothingToDo } from "../../shared/member-process";
 
@@ -42,6 +47,8 @@ function renewal(
           objections: [
             ...objectionsToChangeFiles(server),
             ...objectionsToStart(server),
+            ...objectionsToDelay(server),
+            ...objectionsToLogin(snapshot, server),
             ...(rewinds ? objectionsToRewind(snapshot, server) : []),
           ],
         })),
@@ -49,7 +56,7 @@ function renewal(
     plan: (snapshot, targetName) => {
       const joining = joiningOf(snapshot, targetName);
       if (joining === null) return nothingToDo;
-      const { primary, target, connection, slot, joined } = joining;
+      const { primary, target, slot, joined } = joining;
       const { member } = target;
       const isPrimary = [holds.solePrimary(primary.member)];
       return {
@@ -58,9 +65,7 @@ function renewal(
           ...provideSlot(primary, slot),
           // Until the first one after a promotion pg_rewind (13 to 15) sees the old timeline on both and says that nothing is to be done.
           ...(rewinds ? [checkpoint(primary)] : []),
-          rewinds
-            ? rewindToPrimary(target, primary, connection, slot)
-            : copyFromPrimary(target, primary, connection, slot),
+          rewinds ? rewindToPrimary(joining) : copyFromPrimary(joining),
           startServer(target, isPrimary, joined),
           ...(rewinds ? dropLeftSlots(snapshot, target) : []),
         ],
@@ -68,16 +73,35 @@ function renewal(
           sentence(rewinds ? "postgresql/warning.rewinds" : "postgresql/warning.rebuilds", {
             member,
             primary: primary.member,
-            user: primary.site.settings.user,
+            user: chooseRewindLogin(joining).user,
             account: target.site.settings.account,
           }),
-          ...(rewinds ? slotWarnings(snapshot, target) : []),
+          ...(rewinds ? [...warnOfRewindLogin(joining), ...slotWarnings(snapshot, target)] : []),
         ],
         assumptions: layoutOf(snapshot),
         goal: [...isPrimary, ...joined],
       };
     },
   };
+}
+
+function objectionsToLogin(snapshot: ServersSnapshot, server: Server): readonly Sentence[] {
+  const primary = solePrimary(snapshot);
+  const isOnlyModel = primary !== null && findModel(snapshot, primary) === server;
+  return isOnlyModel && findModel(snapshot, primary, server) === undefined
+    ? [sentence("postgresql/no-connection-to-copy")]
+    : [];
+}
+
+/** A stock installation has no password for `postgres`, so the grants are the way to a rewind without a new account. */
+function warnOfRewindLogin(joining: Joining): readonly Sentence[] {
+  const { primary, target, upstream } = joining;
+  const { user, isReplicationUser } = chooseRewindLogin(joining);
+  if (isReplicationUser) return [];
+  const role = parseConnection(upstream.connection).get("user") ?? target.site.settings.account;
+  const grant = `GRANT EXECUTE ON FUNCTION ${rewindFunctions.join(", ")} TO "${role.replaceAll('"', '""')}";`;
+  const facts = { member: target.member, primary: primary.member, database: primary.site.settings.database };
+  return [sentence("postgresql/warning.rewind-login", { ...facts, user, role, grant })];
 }
 
 /** Another server that runs and does not tell what it is may be the primary whose data count: nothing is thrown away for this one's. */

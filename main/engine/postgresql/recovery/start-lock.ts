@@ -5,6 +5,7 @@ import { controlOf } from "../../shared/service-control";
 import { ownLock, type StartLock } from "../on-disk";
 import type { PostgresqlSite } from "../settings";
 import type { Server } from "../snapshot";
+import { findHostAccount, findHostDirectory } from "../tools";
 import { holds } from "./judges";
 import { backToPrimary, noUndo } from "./steps";
 
@@ -12,11 +13,11 @@ const lockMs = 15_000;
 
 /** What keeps a server down across boots and colleagues, to be run by hand on its node, and what takes it back. */
 export function lockCommands(
-  { settings: { control, dataDirectory } }: PostgresqlSite,
+  site: PostgresqlSite,
   lock: StartLock,
 ): { readonly command: string; readonly back: string } {
-  const file = `${dataDirectory}/recovery.conf`;
-  const service = controlOf(control);
+  const file = `${findHostDirectory(site)}/recovery.conf`;
+  const service = controlOf(site.settings.control);
   return lock === "masked" && service?.kind === "systemd"
     ? { command: quote(["systemctl", "mask", service.unit]), back: quote(["systemctl", "unmask", service.unit]) }
     : { command: quote(["touch", file]), back: quote(["rm", file]) };
@@ -35,6 +36,7 @@ runs() { pid=; read -r pid 2>/dev/null <postmaster.pid; pid=\${pid#-}
 runs && exit 1
 [ -e recovery.conf ] || { made=yes; printf '%s\\n' "$text" >recovery.conf; } || [ -e recovery.conf ] || exit 1
 runs && { [ -z "$made" ] || rm recovery.conf; exit 1; }
+[ -O . ] || chown --reference=. recovery.conf
 sync recovery.conf || exit 1`;
 /** Sessions that a dead server left behind go on with what they were doing. */
 const endLeftScript = `
@@ -43,8 +45,8 @@ for p in /proc/[0-9]*; do name=; [ "$p/cwd" -ef . ] && read -r name <"$p/comm"
 const unlockScript = `cd "$1" && read -r line <recovery.conf && case $line in ${quote([ownLock])}*) rm recovery.conf ;; esac`;
 
 function run({ site }: Server, script: string, ...words: readonly string[]): Effect {
-  const { dataDirectory, account } = site.settings;
-  return { kind: "run", command: { argv: ["/bin/sh", "-c", script, "sh", dataDirectory, ...words], runAs: account } };
+  const argv = ["/bin/sh", "-c", script, "sh", findHostDirectory(site), ...words] as const;
+  return { kind: "run", command: { argv, runAs: findHostAccount(site) } };
 }
 
 /**
@@ -67,7 +69,7 @@ function lockStep(
         : run(server, lockScript, lockText, String(running)),
     changes: true,
     deadlineMs: lockMs,
-    preconditions: [holds.noPrimary(), ...preconditions],
+    preconditions,
     postconditions: [holds.locked(member)],
     undo: {
       kind: "by",
@@ -86,13 +88,20 @@ export function lockLost(lost: Server): Step {
   const { member, standing } = lost;
   const wayBack = { preconditions: [holds.noOtherPrimary(member)] };
   return standing.kind === "hung" || standing.kind === "silent"
-    ? lockStep(lost, standing.pid, [holds.silentAs({ member, pid: standing.pid })], wayBack)
-    : lockStep(lost, null, [holds.stopped(member)], wayBack);
+    ? lockStep(lost, standing.pid, [holds.noPrimary(), holds.silentAs({ member, pid: standing.pid })], wayBack)
+    : lockStep(lost, null, [holds.noPrimary(), holds.stopped(member)], wayBack);
 }
 
 /** For a primary that the step before stopped. */
 export function lockStopped(primary: Server): Step {
-  return lockStep(primary, null, [holds.stopped(primary.member)], backToPrimary(primary));
+  return lockStep(primary, null, [holds.noPrimary(), holds.stopped(primary.member)], backToPrimary(primary));
+}
+
+/** For one of two primaries, which the next step stops. */
+export function lockRunning(primary: Server, preconditions: readonly Condition[]): Step {
+  const { liveness, member } = primary;
+  const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
+  return lockStep(primary, pid, [holds.primary(member), ...preconditions], { preconditions: [holds.primary(member)] });
 }
 
 /** Takes the lock back from a server that is stopped, once it may start. */

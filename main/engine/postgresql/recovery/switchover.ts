@@ -1,6 +1,7 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
 import {
+  isDelayed,
   isReplayPaused,
   isStreamingFrom,
   solePrimary,
@@ -10,18 +11,20 @@ import {
 } from "../snapshot";
 import { canBeModel, followsPromoted, holds, layoutOf, receivesTooLate, serverIn, tooFarBehind } from "./judges";
 import { objectionsToChangeFiles, objectionsToStart } from "./joining";
-import { regroup, regroupWarnings, regrouped } from "./promotion";
+import { chooseStandbyName, findStandbyName } from "../standby-names";
+import { findLowLimit, findUnreachableListener } from "./candidates";
+import { listJoinedConditions, makeStandby, markOfStandby } from "./follow";
+import { planRegrouping, warnOfDelay, warnOfUnloggedTables } from "./promotion";
+import { findSynchronousShortage, warnOfLostGuarantee } from "./synchronous";
+import { buildUpstream } from "./upstream";
 import {
   checkpointBeforeStop,
-  connectionTo,
-  makeStandby,
   promote,
   provideSlot,
   slotNameOf,
   startServer,
   stopServer,
   dropLeftSlots,
-  markOfStandby,
 } from "./steps";
 import { followersOfClones } from "../strangers";
 import { lockStopped, unlock } from "./start-lock";
@@ -52,10 +55,11 @@ export const switchover: RecoveryAction<ServersSnapshot> = {
     const primary = solePrimary(snapshot);
     const target = serverIn(snapshot, targetName);
     if (primary === null || target?.standing.kind !== "standby") return nothingToDo;
-    const rejoined = [holds.streams({ member: primary.member, primary: target.member })];
+    const rejoined = listJoinedConditions(primary, target);
     const slot = slotNameOf(primary);
     const beside = managersBeside(snapshot);
-    const connection = connectionTo(target, target.standing.state.primaryConnection, primary.member);
+    const upstream = buildUpstream(target, target, chooseStandbyName(primary, target, snapshot.servers));
+    const regrouping = planRegrouping(snapshot, target, primary.member);
     return {
       steps: [
         checkpointBeforeStop(primary),
@@ -77,11 +81,11 @@ export const switchover: RecoveryAction<ServersSnapshot> = {
           // A link that failed unnoticed kept back what was written meanwhile: then the old primary is started again.
           holds.receivedAll({ member: target.member, primary: primary.member }),
         ]),
-        ...regroup(snapshot, target, primary.member),
+        ...regrouping.steps,
         ...provideSlot(target, slot),
-        makeStandby(primary, connection, slot),
+        makeStandby(primary, upstream, slot),
         unlock(primary, [
-          holds.setAsStandby({ member: primary.member, mark: markOfStandby(primary, connection, slot) }),
+          holds.setAsStandby({ member: primary.member, mark: markOfStandby(primary, upstream.connection, slot) }),
         ]),
         startServer(primary, [holds.solePrimary(target.member)], rejoined),
         ...dropLeftSlots(snapshot, primary),
@@ -89,12 +93,15 @@ export const switchover: RecoveryAction<ServersSnapshot> = {
       warnings: [
         ...beside.warnings,
         sentence("postgresql/warning.writes-stop", { primary: primary.member }),
-        ...regroupWarnings(snapshot, target, primary.member),
+        ...regrouping.warnings,
+        ...warnOfDelay(primary, target),
+        ...warnOfLostGuarantee(primary, target),
+        ...warnOfUnloggedTables(primary),
         ...logicalSlotWarnings(primary, target),
         ...managersNotSeen(snapshot),
       ],
       assumptions: layoutOf(snapshot),
-      goal: [...regrouped(snapshot, target, primary.member), ...rejoined],
+      goal: [...regrouping.goal, ...rejoined, holds.commitsComplete(target.member)],
       ...(beside.risk !== undefined && { risk: beside.risk }),
     };
   },
@@ -129,6 +136,18 @@ function objectionsTo(snapshot: ServersSnapshot, server: Server): readonly Sente
   }
   // A server that paused by itself, for settings lower than the primary's, cannot be promoted at all: then nobody would take over.
   if (isReplayPaused(server)) reasons.push(sentence("postgresql/replay-is-paused", { member }));
+  if (isDelayed(server)) reasons.push(sentence("postgresql/is-delayed", { member }));
+  const names = [
+    chooseStandbyName(primary, server, snapshot.servers),
+    ...planRegrouping(snapshot, server, primary.member).direct.map(findStandbyName),
+  ];
+  reasons.push(
+    ...[
+      findLowLimit(snapshot, server),
+      findUnreachableListener(snapshot, server),
+      findSynchronousShortage(server, names),
+    ].filter((one) => one !== null),
+  );
   if (!canBeModel(server)) reasons.push(sentence("postgresql/connection-not-readable", { member }));
   reasons.push(...objectionsToChangeFiles(primary), ...objectionsToStart(primary));
   if (standbysOf(snapshot).length + 1 < snapshot.servers.length) reasons.push(sentence("postgresql/not-all-well"));

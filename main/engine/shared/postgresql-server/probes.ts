@@ -2,6 +2,7 @@ import { sentence } from "../../../../contract/sentence";
 import { availableBytesIn } from "../../../probe/parse/free-space";
 import { parseRows } from "../../../probe/parse/rows";
 import { NotThere, ParseError, type PostgresLogin, type Probe } from "../../../probe/probe";
+import { quote } from "../../../ssh/quote";
 
 /** The engines whose members are PostgreSQL servers. */
 export type PostgresqlEngine = "patroni" | "postgresql";
@@ -158,13 +159,23 @@ export function askedBy(
   });
 }
 
-export function serverProbes(engine: PostgresqlEngine, login: PostgresLogin, dataDirectory: string): ServerProbes {
+export function serverProbes(
+  engine: PostgresqlEngine,
+  login: PostgresLogin,
+  dataDirectory: string,
+  fileAccount = "",
+): ServerProbes {
   const sql = askedBy(login);
+  const argv = ["/bin/sh", "-c", walDiskScript, "sh", dataDirectory] as const;
   return {
     slots: sql(slotsStatement, parseSlots),
     slotsEachMinute: sql(slotsStatement, parseSlots, slotsEveryMs),
     walDisk: {
-      ask: { kind: "run", command: { argv: ["/bin/sh", "-c", walDiskScript, "sh", dataDirectory] } },
+      // The account's persistent shell spares a sudo call, and its line in the host's log, every minute.
+      ask:
+        fileAccount === ""
+          ? { kind: "run", command: { argv } }
+          : { kind: "read", script: quote(argv), runAs: fileAccount },
       parse: parseWalDisk(engine),
       everyMs: walDiskEveryMs,
     },

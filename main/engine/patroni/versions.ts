@@ -1,0 +1,25 @@
+import type { VersionSupport } from "../shared/versions";
+import type { PatroniSnapshot } from "./snapshot";
+
+/** These start or stop a process and call no REST endpoint. */
+const versionIndependent = ["patroni/restart-patroni", "patroni/fence-old-leader", "patroni/end-second-primary"];
+
+/** Patroni itself writes recovery.conf for PostgreSQL 10 and 11, so those can be recovered here. */
+export const patroniVersions: VersionSupport<PatroniSnapshot> = {
+  products: {
+    Patroni: { reads: ["2", "4"], recovers: ["2", "4"] },
+    PostgreSQL: { reads: ["10", "18"], recovers: ["10", "18"] },
+  },
+  reported: ({ members }) =>
+    members.flatMap(({ member, status }) => {
+      if (status.kind !== "value") return [];
+      const { version, serverVersion } = status.value;
+      const evidence = status.evidence.id;
+      const server = serverVersion === null ? [] : [String(Math.floor(serverVersion / 10_000))];
+      return [
+        { member, product: "Patroni", version, evidence },
+        ...server.map((major) => ({ member, product: "PostgreSQL", version: major, evidence })),
+      ];
+    }),
+  isVersionIndependent: (action) => versionIndependent.includes(action),
+};

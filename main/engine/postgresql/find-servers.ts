@@ -1,0 +1,157 @@
+import type { Sentence } from "../../../contract/sentence";
+import type { NodeAccess } from "../../ssh/access";
+import type { DiscoveryAsk } from "../engine";
+import { isAccountRefused } from "../shared/postgresql-server/socket";
+
+/**
+ * Finds postmasters by the pid file in their working directory. Their children share the directory and have other process IDs. In a
+ * container the file holds the ID of the inner namespace, which is the last one on the NSpid line.
+ */
+const findScript = `
+for p in /proc/[0-9]*; do
+ name=; read -r name <"$p/comm" || continue
+ case $name in postgres|postmaster) ;; *) continue ;; esac
+ line=; read -r line <"$p/cmdline"; case $line in ""|"postgres: "*) continue ;; esac
+ inner=\${p#/proc/}; while read -r key ids; do [ "$key" != NSpid: ] || inner=\${ids##*[!0-9]}; done <"$p/status"
+ if [ ! -r "$p/cwd/postmaster.pid" ]; then
+  if [ "$inner" = "\${p#/proc/}" ]; then echo "closed $(stat -c %U "$p")"; else echo "closed root"; fi; continue
+ fi
+ read -r owner <"$p/cwd/postmaster.pid"
+ [ "$owner" = "$inner" ] || [ "$owner" = "\${p#/proc/}" ] || continue
+ echo "server \${p#/proc/}"; echo "exe $(readlink "$p/exe")"; echo "account $(stat -c %U "$p")"; echo "output $(readlink "$p/fd/1")"
+ [ ! -e "$p/cwd/patroni.dynamic.json" ] || echo patroni
+ while read -r line; do echo "pidfile $line"; done <"$p/cwd/postmaster.pid"
+done 2>/dev/null
+[ -r /proc/1/comm ] || echo hidden
+while read -r _ _ _ flags _ _ _ path; do
+ case $flags:$path in 00010000:/*/.s.PGSQL.*) echo "socket $(stat -c %U "$path" 2>/dev/null || echo postgres) $path" ;; esac
+done </proc/self/net/unix`.trim();
+
+export interface FoundServer {
+  readonly pid: number;
+  readonly dataDirectory: string;
+  readonly port: number;
+  readonly socketDirectory: string;
+  readonly listenAddress: string;
+  readonly binDirectory: string;
+  readonly account: string;
+  readonly logFile: string;
+  /** Patroni leaves a file of its own in the data directory. */
+  readonly isKeptByPatroni: boolean;
+}
+
+export interface FoundSocket {
+  readonly owner: string;
+  readonly directory: string;
+  readonly port: number;
+}
+
+interface Scan {
+  readonly servers: readonly FoundServer[];
+  /** Accounts that could read the servers which this scan could not. */
+  readonly neededAccounts: readonly string[];
+  /** Listening sockets, which every account sees, even under `hidepid`. */
+  readonly sockets: readonly FoundSocket[];
+}
+
+/**
+ * ```
+ * server 57
+ * exe /usr/lib/postgresql/15/bin/postgres
+ * account postgres
+ * output /var/log/postgresql/postgresql-15-main.log
+ * pidfile 57
+ * pidfile /var/lib/postgresql/15/main
+ * pidfile 1795496961
+ * pidfile 5432
+ * pidfile /var/run/postgresql
+ * pidfile *
+ * closed orders
+ * socket postgres /var/run/postgresql/.s.PGSQL.5432
+ * ```
+ */
+export function parseScan(text: string): Scan {
+  const lines = text.split("\n");
+  const servers = text.split(/^(?=server \d+$)/m).flatMap((block): readonly FoundServer[] => {
+    const own = block.split("\n");
+    const listValues = (word: string): readonly string[] =>
+      own.filter((line) => line.startsWith(`${word} `) || line === word).map((line) => line.slice(word.length + 1));
+    const [, dataDirectory = "", , port = "", socketDirectory = "", listenAddress = ""] = listValues("pidfile");
+    const [program = ""] = listValues("exe");
+    if (dataDirectory === "" || !/^\d+$/.test(port) || program === "") return [];
+    const [output = ""] = listValues("output");
+    return [
+      {
+        pid: Number(listValues("server")[0]),
+        dataDirectory,
+        port: Number(port),
+        socketDirectory,
+        listenAddress,
+        binDirectory: program.replace(/\/[^/]*$/, ""),
+        account: listValues("account")[0] ?? "postgres",
+        // A pipe or a socket is no file to append to.
+        logFile: output.startsWith("/") && !output.startsWith("/dev/") ? output : "",
+        isKeptByPatroni: own.includes("patroni"),
+      },
+    ];
+  });
+  const sockets = [...text.matchAll(/^socket (\S+) (.*)\/\.s\.PGSQL\.(\d+)$/gm)].map(
+    ([, owner = "", directory = "", port]) => ({ owner, directory, port: Number(port) }),
+  );
+  const closed = lines.flatMap((line) => /^closed (\S+)$/.exec(line)?.[1] ?? []);
+  const hidden = lines.includes("hidden")
+    ? sockets.filter(({ port }) => !servers.some((one) => one.port === port))
+    : [];
+  return { servers, sockets, neededAccounts: [...new Set([...closed, ...hidden.map(({ owner }) => owner)])] };
+}
+
+export interface HostServers {
+  /** `fileAccount` is the account through which a server's files were read; empty for the login's own. */
+  readonly servers: readonly (FoundServer & { readonly fileAccount: string })[];
+  /** Sockets of servers whose files could not be read, one for each port. */
+  readonly closedSockets: readonly FoundSocket[];
+  /** Accounts that the login could not become, with sudo's reason. */
+  readonly refusals: readonly { readonly account: string; readonly reason: Sentence }[];
+}
+
+const limits = { deadlineMs: 15_000, maxBytes: 1 << 20 };
+
+/** Scans the host as the login, and then as each account whose servers the login may not read. */
+export async function findServers(access: NodeAccess, ask: DiscoveryAsk): Promise<HostServers> {
+  const first = parseScan((await access.run({ argv: ["/bin/sh", "-c", findScript] }, limits)).stdout);
+  const servers = new Map(first.servers.map((server) => [server.pid, { ...server, fileAccount: "" }]));
+  const accounts = new Set(first.neededAccounts);
+  // Under hidepid a container shows neither a process nor a socket here, but the shared process list has tried sudo.
+  if (
+    (await ask.processes()).some(
+      ({ name, pid, container }) => isPostgres(name) && container != null && !servers.has(pid),
+    )
+  )
+    accounts.add("root");
+  const refusals: HostServers["refusals"][number][] = [];
+  // Root comes last, so that a server is read with the least privilege that suffices.
+  for (const runAs of [...accounts].sort((one, other) => Number(one === "root") - Number(other === "root")))
+    try {
+      const scan = parseScan((await access.read(findScript, { ...limits, runAs })).stdout);
+      for (const server of scan.servers)
+        if (!servers.has(server.pid)) servers.set(server.pid, { ...server, fileAccount: isRoot(access) ? "" : runAs });
+    } catch (error) {
+      const reason = ask.reasonOf(error);
+      if (!isAccountRefused(reason)) throw error;
+      refusals.push({ account: runAs, reason });
+    }
+  const found = [...servers.values()];
+  const closed = first.sockets.filter(
+    ({ port, owner }) => refusals.some(({ account }) => account === owner) && !found.some((one) => one.port === port),
+  );
+  return { servers: found, closedSockets: [...new Map(closed.map((one) => [one.port, one])).values()], refusals };
+}
+
+export function isPostgres(processName: string): boolean {
+  return processName === "postgres" || processName === "postmaster";
+}
+
+function isRoot(access: NodeAccess): boolean {
+  const state = access.state();
+  return state.state === "ready" && state.isRoot;
+}

@@ -1,0 +1,61 @@
+import { sentence, type Sentence } from "../../../../contract/sentence";
+import { isLoopback } from "../../shared/loopback";
+import { isDelayed, isReplayPaused, receivedBytes, standbysOf, type Server, type ServersSnapshot } from "../snapshot";
+import { compareTimelines } from "../timelines";
+
+/** Promoting a paused or delayed standby undoes a decision of its operator, so such a standby is never the automatic choice. */
+export function isLastResort(server: Server): boolean {
+  return isReplayPaused(server) || isDelayed(server);
+}
+
+/** Standbys in the order of preference: those that can be promoted safely, then the later timeline, then the most WAL. */
+export function rankStandbys(snapshot: ServersSnapshot): ReturnType<typeof standbysOf> {
+  return [...standbysOf(snapshot)].sort(
+    (one, other) =>
+      Number(isLastResort(one)) - Number(isLastResort(other)) ||
+      compareTimelines(other, one) ||
+      (receivedBytes(other) ?? 0) - (receivedBytes(one) ?? 0),
+  );
+}
+
+/**
+ * A standby cannot replay WAL from a primary whose limits are higher than its own. It pauses there, and a promotion then shuts it down. If
+ * the primary's limits were never read, a paused standby is compared with the other standbys.
+ */
+export function findLowLimit({ servers }: ServersSnapshot, server: Server): Sentence | null {
+  if (server.standing.kind !== "standby") return null;
+  const { limits, receiveBytes, replayBytes } = server.standing.state;
+  const isPaused = isReplayPaused(server);
+  if (!isPaused && (receiveBytes ?? 0) <= (replayBytes ?? 0)) return null;
+  const [primary] = servers
+    .filter(({ lastState }) => lastState?.isInRecovery === false)
+    .sort((one, other) => compareTimelines(other, one));
+  for (const other of primary === undefined ? (isPaused ? servers : []) : [primary])
+    for (const [setting, value] of Object.entries(limits)) {
+      const needed = other.lastState?.limits[setting] ?? value;
+      if (needed > value)
+        return sentence("postgresql/limit-too-low", {
+          member: server.member,
+          setting,
+          value,
+          needed,
+          other: other.member,
+        });
+    }
+  return null;
+}
+
+/** Standbys that hold WAL beyond the point where the target's new timeline begins. They cannot follow it without a rewind. */
+export function listStandbysAhead(snapshot: ServersSnapshot, target: Server): readonly Server[] {
+  return standbysOf(snapshot).filter(
+    (other) => (receivedBytes(other) ?? 0) > (receivedBytes(target) ?? 0) || compareTimelines(other, target) > 0,
+  );
+}
+
+/** The other servers would be pointed at their own loopback address. */
+export function findUnreachableListener({ servers }: ServersSnapshot, { site, member }: Server): Sentence | null {
+  const { host } = site.settings;
+  return isLoopback(host) && servers.some((other) => !isLoopback(other.site.settings.host))
+    ? sentence("postgresql/listens-locally", { member, host })
+    : null;
+}

@@ -1,0 +1,107 @@
+import { sentence } from "../../../../contract/sentence";
+import type { Condition, Effect, Step } from "../../engine";
+import { isDelayed, usedSlot, type Server } from "../snapshot";
+import { findTimeline } from "../timelines";
+import { isOlderThan } from "../versions";
+import { holds } from "./judges";
+import { literal, noUndo, slotNameOf, startServer, statement, stopServer } from "./steps";
+import { buildSettingsEffect, buildUpstream, findCurrentUpstream, readConnection, type Upstream } from "./upstream";
+
+const joinMs = 60_000;
+
+/** A delayed standby asks for WAL only after it has replayed what it has, which takes as long as its delay. */
+export function listJoinedConditions(standby: Server, primary: Server): readonly Condition[] {
+  const { member } = standby;
+  return isDelayed(standby) ? [holds.standby(member)] : [holds.streams({ member, primary: primary.member })];
+}
+
+/** Points a running standby at a primary and keeps its other settings. PostgreSQL 12 reads `primary_conninfo` only at start. */
+export function follow(standby: Server, primary: Server): readonly Step[] {
+  const { member, node } = standby;
+  const upstream = buildUpstream(primary, standby);
+  const { connection } = upstream;
+  const isPrimary = [holds.solePrimary(primary.member)];
+  const joined = [holds.pointsAt({ member, connection }), ...listJoinedConditions(standby, primary)];
+  if (isOlderThan(standby, 13))
+    return [
+      stopServer(standby, [holds.standby(member), ...isPrimary]),
+      makeStandby(standby, upstream, usedSlot(standby) ?? ""),
+      startServer(standby, isPrimary, joined),
+    ];
+  const before = findCurrentUpstream(standby);
+  const step: Step = {
+    title: sentence("postgresql/step.pointAt", { member, primary: primary.member }),
+    node,
+    effect: pointAt(standby, upstream),
+    changes: true,
+    deadlineMs: joinMs,
+    preconditions: [holds.standby(member), ...isPrimary],
+    postconditions: joined,
+    undo:
+      readConnection(standby) === null
+        ? noUndo("postgresql/no-undo.connection-unread", member)
+        : {
+            kind: "by",
+            title: sentence("postgresql/step.pointBack", { member }),
+            node,
+            effect: pointAt(standby, before),
+            deadlineMs: joinMs,
+            preconditions: [holds.standby(member), holds.pointsAt({ member, connection })],
+            postconditions: [
+              holds.pointsAt({ member, connection: before.connection }),
+              holds.slotIdle({ member: primary.member, slot: slotNameOf(standby) }),
+            ],
+          },
+  };
+  return [step];
+}
+
+/** The blank line ends a last line that an editor left open. Later lines of postgresql.auto.conf override earlier ones. */
+export const appendSettings = '{ echo; settings; } >>"$data/postgresql.auto.conf"';
+
+/** A password is written to the file and not by ALTER SYSTEM, which the server may log. */
+function pointAt(standby: Server, upstream: Upstream): Effect {
+  const script = `${appendSettings} && "$bin/pg_ctl" reload -D "$data"`;
+  if (upstream.secretsFrom !== null) return buildSettingsEffect(standby, upstream, { script, state: "running" });
+  // ALTER SYSTEM may not share a message with another statement.
+  return {
+    kind: "calls",
+    calls: [
+      statement(standby, `ALTER SYSTEM SET primary_conninfo = ${literal(upstream.connection)}`),
+      statement(standby, "SELECT pg_reload_conf()"),
+    ],
+  };
+}
+
+/** Makes a stopped server start as a standby. */
+export function makeStandby(server: Server, upstream: Upstream, slot: string): Step {
+  // PostgreSQL ignores the content of standby.signal. The mark in it proves to later readings that the settings were written.
+  const mark = markOfStandby(server, upstream.connection, slot);
+  return {
+    title: sentence("postgresql/step.makeStandby", { member: server.member }),
+    node: server.node,
+    effect: buildSettingsEffect(server, upstream, {
+      script: `${appendSettings} && printf '%s\\n' "$1" >"$data/standby.signal"`,
+      args: [mark],
+      otherSettings: { primary_slot_name: slot },
+      state: "stopped",
+    }),
+    undo: noUndo("postgresql/no-undo.standby", server.member),
+    changes: true,
+    deadlineMs: 30_000,
+    preconditions: [holds.stopped(server.member)],
+    postconditions: [holds.stopped(server.member), holds.setAsStandby({ member: server.member, mark })],
+  };
+}
+
+/** The mark that `makeStandby` leaves. It differs from the current one, which would make a failed step look successful. */
+export function markOfStandby({ liveness }: Server, connection: string, slot: string): string {
+  // One word, so that a shell's `read` returns it unchanged.
+  const mark = `${connection} ${slot}`.replace(/[^A-Za-z0-9_.:=-]+/g, "/");
+  return liveness.kind === "value" && liveness.value.standbyMark === mark ? `${mark}/again` : mark;
+}
+
+/** The mark of a server whose data was rewound or copied. */
+export function standbyMark(how: string, server: Server, primary: Server, connection: string, slot: string): string {
+  return markOfStandby(server, `${how}/${findTimeline(primary) ?? "?"}/${connection}`, slot);
+}

@@ -1,0 +1,59 @@
+import type { Command } from "../../../ssh/access";
+import type { Effect } from "../../engine";
+import { controlEffect, startEffect, stopEffect } from "../../shared/service";
+import { controlOf, type ServiceControl } from "../../shared/service-control";
+import type { PostgresqlSite } from "../settings";
+import type { Server } from "../snapshot";
+import { buildTool } from "../tools";
+
+/**
+ * Starts a server with the options in postmaster.opts, as `pg_ctl restart` would, but never stops one. The file is read on the host because
+ * it may hold a password. A relative -D is replaced, since the directory it was relative to is unknown. PGPORT counts only if neither the
+ * options nor the configuration name a port.
+ */
+const startScript = String.raw`pg_ctl=$1 data=$2 config=$3 log=$4 seconds=$5; export PGPORT="$6"
+options=$(sed -n '1s/^[^"]*//p' "$data/postmaster.opts" 2>/dev/null)
+directory=$(printf '%s\n' "$options" | sed -n 's|.*"-D" "\(/[^"]*\)".*|\1|p')
+options=$(printf '%s\n' "$options" | sed 's|"-D" "[^"]*" *||g')
+case $config in ""|"$data/postgresql.conf") ;; *) case $options in *config[_-]file*) ;; *) options="$options -c \"config_file=$config\"" ;; esac ;; esac
+[ -n "$directory" ] || directory=$data
+"$pg_ctl" start -w -t "$seconds" -D "$directory" -l "$log" -o "$options" || { tail -n 5 "$log" >&2; exit 1; }`;
+
+export function buildPgCtl(site: PostgresqlSite, ...words: readonly string[]): Command {
+  const { binDirectory, dataDirectory } = site.settings;
+  return buildTool(site, [`${binDirectory}/pg_ctl`, ...words, "-D", dataDirectory], "running");
+}
+
+/** Describes a server without a service manager to the planner, which checks its program and files before anything is stopped. */
+function describeByHand({ settings: { binDirectory, dataDirectory, configFile } }: PostgresqlSite): ServiceControl {
+  return {
+    kind: "script",
+    start: [`${binDirectory}/pg_ctl`, "start", "-D", dataDirectory],
+    stop: [`${binDirectory}/pg_ctl`, "stop", "-D", dataDirectory],
+    workingDirectory: "/",
+    environment: {},
+    files: [`${binDirectory}/postgres`, `${dataDirectory}/PG_VERSION`, ...(configFile === "" ? [] : [configFile])],
+  };
+}
+
+export function buildStartEffect(site: PostgresqlSite, withinMs: number): Effect {
+  const { control, logFile, binDirectory, dataDirectory, configFile, account, port } = site.settings;
+  const service = controlOf(control);
+  if (service !== null) return startEffect(service, account);
+  // pg_ctl gives up before the step does, so that its reason is shown.
+  const seconds = String(withinMs / 1000 - 30);
+  const log = logFile === "" ? `${dataDirectory}/startup.log` : logFile;
+  const args = [`${binDirectory}/pg_ctl`, dataDirectory, configFile, log, seconds, String(port)];
+  const command: Command = { argv: ["/bin/sh", "-c", startScript, "sh", ...args], runAs: account };
+  return controlEffect(command, "start", describeByHand(site), account);
+}
+
+export function buildStopEffect({ site, liveness }: Server): Effect {
+  const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
+  const { control, account } = site.settings;
+  const service = controlOf(control);
+  // A plain process would get SIGTERM, which waits for every client to disconnect.
+  if (service !== null && service.kind !== "plain") return stopEffect(service, account, pid);
+  const command = buildPgCtl(site, "stop", "-m", "fast", "-w", "-t", "60");
+  return controlEffect(command, "stop", service ?? describeByHand(site), account);
+}

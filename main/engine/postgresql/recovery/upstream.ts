@@ -1,0 +1,88 @@
+import type { Effect } from "../../engine";
+import { formatConnection, isConnectionUri, parseConnection, secretKeywords, secretsStatement } from "../conninfo";
+import { loginOf } from "../settings";
+import type { Server } from "../snapshot";
+import { buildTool } from "../tools";
+
+/** How a server connects to its primary. */
+export interface Upstream {
+  /** `primary_conninfo` without its secrets. */
+  readonly connection: string;
+  /** The server whose `primary_conninfo` holds the secrets; null if there are none. */
+  readonly secretsFrom: Server | null;
+}
+
+export function readConnection({ state }: Server): string | null {
+  return state.kind === "value" ? state.value.primaryConnection : null;
+}
+
+/** The connection that a server has now. */
+export function findCurrentUpstream(server: Server): Upstream {
+  const hasSecrets = server.state.kind === "value" && server.state.value.primaryConnectionHasPassword;
+  return {
+    connection: formatConnection(parseConnection(readConnection(server))),
+    secretsFrom: hasSecrets ? server : null,
+  };
+}
+
+/** The connection of `model`, pointed at `primary`. Without a name, the model keeps its `application_name` or its lack of one. */
+export function buildUpstream(primary: Server, model: Server, name?: string): Upstream {
+  const options = new Map(parseConnection(readConnection(model)));
+  const applicationName = name ?? options.get("application_name");
+  for (const keyword of ["host", "hostaddr", "port", "application_name"]) options.delete(keyword);
+  const { host, port } = primary.site.settings;
+  const connection = formatConnection([
+    ["host", host],
+    ["port", String(port)],
+    ...(applicationName === undefined ? [] : [["application_name", applicationName] as const]),
+    ...options,
+  ]);
+  return { ...findCurrentUpstream(model), connection };
+}
+
+/** Whether a script can take a server's secrets from that server's own files, also after it was stopped. */
+export function holdsOwnSecrets(server: Server): boolean {
+  return !isConnectionUri(readConnection(server) ?? "");
+}
+
+/** Sets `hidden` to the secret options of the connection string in `$given`, one on each line. `printf` is a builtin, so `ps` shows none. */
+const extractSecrets = String.raw`hidden=$(printf '%s\n' "$given" | grep -oE "[a-z_]+ *= *('([^'\\\\]|\\\\.)*'|([^ \\\\]|\\\\.)*)" | grep -E '^(${secretKeywords}) *=') ||
+ { echo "The secret of primary_conninfo was not found." >&2; exit 1; }
+use_secret() { IFS= read -r PGPASSWORD <<END
+$(printf '%s\n' "$hidden" | sed -n "s/^password *= *//p" | sed "s/^'\(.*\)'$/\1/; s/\\\\\(.\)/\1/g")
+END
+ export PGPASSWORD; }
+settings() { IFS= read -r line; printf "%s %s'\n" "${"${line%?}"}" "$(printf '%s' "$hidden" | tr '\n' ' ' | sed "s/['\\\\]/&&/g")"; cat; }`;
+
+const withoutSecrets = "use_secret() { :; }; settings() { cat; }";
+
+/**
+ * Runs a script that writes a standby's settings. The script gets `$bin` and `$data`, and two functions: `settings` prints the lines for
+ * postgresql.auto.conf, and `use_secret` lets libpq programs log in. A server's own password never leaves its host. A server that has none,
+ * such as a former primary, gets another member's on standard input.
+ */
+export function buildSettingsEffect(
+  server: Server,
+  { connection, secretsFrom }: Upstream,
+  run: {
+    readonly script: string;
+    readonly args?: readonly string[];
+    readonly otherSettings?: Readonly<Record<string, string>>;
+    readonly state: "running" | "stopped";
+  },
+): Effect {
+  const { binDirectory, dataDirectory, configFile } = server.site.settings;
+  const isOwn = secretsFrom?.member === server.member && holdsOwnSecrets(server);
+  const readOwn = `given=$("$bin/postgres" -D "$data" \${config:+-c "config_file=$config"} -C primary_conninfo </dev/null) || exit 1`;
+  const functions =
+    secretsFrom === null ? withoutSecrets : `${isOwn ? readOwn : "IFS= read -r given"}\n${extractSecrets}`;
+  const script = `bin=$1 data=$2 config=$3; shift 3\n${functions}\n${run.script}`;
+  const argv = ["/bin/sh", "-c", script, "sh", binDirectory, dataDirectory, configFile, ...(run.args ?? [])] as const;
+  const stdin = Object.entries({ primary_conninfo: connection, ...run.otherSettings })
+    .map(([name, value]) => `${name} = '${value.replace(/['\\]/g, "$&$&")}'\n`)
+    .join("");
+  const command = { ...buildTool(server.site, argv, run.state), stdin };
+  if (secretsFrom === null || isOwn) return { kind: "run", command };
+  const call = { kind: "postgres", login: loginOf(secretsFrom.site), statement: secretsStatement } as const;
+  return { kind: "run", command, secretInput: { node: secretsFrom.node, call } };
+}

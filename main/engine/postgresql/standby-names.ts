@@ -1,0 +1,38 @@
+import { isListedAsSynchronous, listSynchronousNames } from "./commits";
+import { parseConnection } from "./conninfo";
+import type { Server } from "./snapshot";
+
+/** The `application_name` in a server's own `primary_conninfo`; null if it sets none. */
+export function findApplicationName({ state, storedSettings }: Server): string | null {
+  if (state.kind === "value") return parseConnection(state.value.primaryConnection).get("application_name") ?? null;
+  return storedSettings.kind === "value" ? storedSettings.value.applicationName : null;
+}
+
+/** The name under which a server appears in `pg_stat_replication`, which is the one `synchronous_standby_names` refers to. */
+export function findStandbyName(server: Server): string {
+  const { state, storedSettings } = server;
+  const stored = storedSettings.kind === "value" ? storedSettings.value.clusterName : "";
+  return findApplicationName(server) ?? ((state.kind === "value" ? state.value.name : stored) || "walreceiver");
+}
+
+/**
+ * The name for a server that becomes a standby. It keeps the name it has. A former primary may never have had one: it then takes the one
+ * entry of the new primary's `synchronous_standby_names` that no other server uses, or else the entry that the new primary has vacated.
+ */
+export function chooseStandbyName(server: Server, primary: Server, servers: readonly Server[]): string {
+  const own = findApplicationName(server);
+  if (own !== null) return own;
+  const setting = primary.state.kind === "value" ? primary.state.value.synchronousStandbyNames : "";
+  const listed = [server.member, findStandbyName(server)].find((name) => isListedAsSynchronous(setting, name));
+  if (listed !== undefined) return listed;
+  // A standby that was left out of the list stays out of it.
+  if (server.standing.kind === "standby") return findStandbyName(server);
+  if (server.liveness.kind === "value" && server.liveness.value.standbyMark !== null) return server.member;
+  const listUnused = (others: readonly Server[]): readonly string[] =>
+    listSynchronousNames(setting).filter(
+      (name) => !others.some((other) => findStandbyName(other).toLowerCase() === name.toLowerCase()),
+    );
+  const others = servers.filter(({ member }) => member !== server.member);
+  const choices = [listUnused(others), listUnused(others.filter(({ member }) => member !== primary.member))];
+  return choices.find((names) => names.length === 1)?.[0] ?? server.member;
+}

@@ -1,0 +1,53 @@
+import { sentence } from "../../../contract/sentence";
+import { NotThere, ParseError } from "../../probe/probe";
+import { quote } from "../../ssh/quote";
+
+/** Replication settings from the configuration files, for a server that is stopped. Included files are not followed. */
+export interface StoredSettings {
+  /** From `primary_conninfo`; null if it names none. */
+  readonly applicationName: string | null;
+  readonly clusterName: string;
+  readonly synchronousStandbyNames: string;
+  /** `recovery_min_apply_delay` as written; null if it is absent or zero. */
+  readonly applyDelay: string | null;
+}
+
+/** Builtins only. Of `primary_conninfo` the script prints only the application name, because the rest may hold a password. */
+export function buildStoredSettingsScript(files: readonly string[]): string {
+  return `seen=closed; for f in ${quote(files)}; do [ -r "$f" ] || continue; seen=end
+ while read -r line || [ -n "$line" ]; do case $line in
+  cluster_name*|synchronous_standby_names*|recovery_min_apply_delay*) printf '%s\\n' "$line" ;;
+  primary_conninfo*[\\ \\'?\\&]application_name=*) line=\${line##*[\\ \\'?\\&]application_name=}
+   case $line in "''"*) line=\${line#"''"}; line=\${line%%"'"*} ;; *) line=\${line%%[\\ \\'\\&]*} ;; esac
+   printf "application_name = '%s'\\n" "$line" ;;
+  primary_conninfo*) echo "application_name = ''" ;;
+ esac; done <"$f"
+done; echo "$seen"`;
+}
+
+/**
+ * ```
+ * cluster_name = '15/main'			# added to process titles if nonempty
+ * synchronous_standby_names = 'ANY 1 (a, b)'
+ * application_name = 'a'
+ * end
+ * ```
+ */
+export function parseStoredSettings(text: string): StoredSettings {
+  const lines = text.trim().split("\n");
+  if (lines.at(-1) === "closed") throw new NotThere(sentence("postgresql/data-directory-closed"));
+  if (lines.at(-1) !== "end") throw new ParseError("the replication settings", text);
+  const settings = new Map(
+    lines.map((line) => {
+      const [, name, quoted, bare] = /^(\w+)\s*=?\s*(?:'((?:[^']|'')*)'|([^\s#]+))/.exec(line) ?? [];
+      return [name, quoted?.replaceAll("''", "'") ?? bare ?? ""];
+    }),
+  );
+  const delay = settings.get("recovery_min_apply_delay") ?? "";
+  return {
+    applicationName: settings.get("application_name") || null,
+    clusterName: settings.get("cluster_name") ?? "",
+    synchronousStandbyNames: settings.get("synchronous_standby_names") ?? "",
+    applyDelay: Number.parseFloat(delay) > 0 ? delay : null,
+  };
+}

@@ -1,0 +1,20 @@
+import type { Server } from "./snapshot";
+
+/** The newest timeline of which a server holds WAL: as it reports, from its files, or as last seen. Null if none of them is known. */
+export function findTimeline({ state, walTimeline, lastState }: Server): number | null {
+  if (state.kind === "value" && (!state.value.isInRecovery || state.value.receiver?.status === "streaming"))
+    return state.value.timeline;
+  if (walTimeline.kind === "value") return walTimeline.value;
+  return lastState?.isInRecovery === false ? lastState.timeline : null;
+}
+
+/** The newest timeline that a server holds or has a history file for; 0 if nothing was read. */
+export function findNewestKnownTimeline(server: Server): number {
+  return Math.max(findTimeline(server) ?? 0, server.latestTimeline.kind === "value" ? server.latestTimeline.value : 0);
+}
+
+/** Positive if the first server is on the later timeline; 0 if they are on the same one or either is unknown. */
+export function compareTimelines(one: Server, other: Server): number {
+  const [first, second] = [findTimeline(one), findTimeline(other)];
+  return first === null || second === null ? 0 : first - second;
+}

@@ -1,0 +1,36 @@
+import type { VersionSupport } from "../shared/versions";
+import type { Server, ServersSnapshot } from "./snapshot";
+
+/** From the server, or from PG_VERSION if it is stopped; null if neither was read. */
+export function findMajorVersion({ state, liveness }: Server): number | null {
+  if (state.kind === "value") return Math.floor(state.value.versionNumber / 10_000);
+  return liveness.kind === "value" ? (liveness.value.majorVersion ?? null) : null;
+}
+
+export function isOlderThan(server: Server, majorVersion: number): boolean {
+  return (findMajorVersion(server) ?? majorVersion) < majorVersion;
+}
+
+/** These change no replication setting and write no file. Before 12 a standby is configured in recovery.conf, which Evenkeel does not edit. */
+const versionIndependent = [
+  "start-primary",
+  "start-standby",
+  "restart-server",
+  "rolling-restart",
+  "drop-slot",
+  "commit-prepared",
+  "roll-back-prepared",
+].map((name) => `postgresql/${name}`);
+
+export const postgresqlVersions: VersionSupport<ServersSnapshot> = {
+  products: { PostgreSQL: { reads: ["10", "18"], recovers: ["12", "18"] } },
+  reported: ({ servers }) =>
+    servers.flatMap((server) => {
+      const version = findMajorVersion(server);
+      const { evidence } = server.state.kind === "value" ? server.state : server.liveness;
+      return version === null
+        ? []
+        : [{ member: server.member, product: "PostgreSQL", version: String(version), evidence: evidence.id }];
+    }),
+  isVersionIndependent: (action) => versionIndependent.includes(action),
+};
