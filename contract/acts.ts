@@ -3,6 +3,7 @@ import { explainedBy } from "./findings";
 import type { Finding } from "./health";
 import type { Plan, RecoveryOffer } from "./recovery";
 import { sentence, type Sentence } from "./sentence";
+import { handsOver } from "./topology-of";
 
 /** A recovery that answers a finding: on whom, or why not now. */
 export interface Act {
@@ -24,13 +25,17 @@ export function actsFor(
 ): readonly Act[] {
   if (finding.level === "unknown") return [];
   const told = [finding, ...explainedBy(finding, findings)].filter(({ level }) => level !== "unknown");
-  // What answers the finding itself stands before what answers one that follows from it.
-  const acts = told.flatMap((one) =>
-    recoveries
-      .filter(hasSomebody)
-      .filter(({ answers }) => told.find(({ code }) => answers.includes(code)) === one)
-      .map((offer) => actOf(offer, one)),
-  );
+  // Recoveries for the finding itself come before those for its consequences. Each recovery is offered once.
+  const offered = new Map<string, Act>();
+  for (const one of told)
+    for (const offer of recoveries) {
+      if (offered.has(offer.action) || !offer.answers.includes(one.code) || !hasSomebody(offer)) continue;
+      const target = chooseTarget(offer, one, findings);
+      if (target === undefined && offer.targets.length > 0) continue;
+      const objections = [...offer.objections, ...(target?.objections ?? [])];
+      offered.set(offer.action, { action: offer.action, risk: offer.risk, target: target?.target ?? null, objections });
+    }
+  const acts = [...offered.values()];
   return acts.toSorted((one, other) => Number(one.objections.length > 0) - Number(other.objections.length > 0));
 }
 
@@ -67,14 +72,42 @@ function hasSomebody({ targets, objections }: RecoveryOffer): boolean {
   return targets.length > 0 || objections.some(({ code }) => code !== "recovery/nobody-to-act-on");
 }
 
-/** On the member or thing that the finding is of, where the recovery can act on it, else on the first it may act on. */
-function actOf({ action, risk, targets, objections }: RecoveryOffer, { subject }: Finding): Act {
-  const own = subject.kind === "member" ? subject.member : subject.kind === "object" ? subject.object : null;
-  const possible = targets.filter((one) => one.objections.length === 0);
-  // A table is acted on with its keyspace: `shop.orders`.
-  const whole = targets.find(({ target }) => subject.kind === "object" && subject.object.startsWith(`${target}.`));
-  const chosen = targets.find(({ target }) => target === own) ?? whole ?? possible[0] ?? targets[0];
-  return { action, risk, target: chosen?.target ?? null, objections: [...objections, ...(chosen?.objections ?? [])] };
+type Target = RecoveryOffer["targets"][number];
+
+/** The target that concerns the finding's subject; undefined if the recovery has none. */
+function chooseTarget(offer: RecoveryOffer, finding: Finding, findings: readonly Finding[]): Target | undefined {
+  const { action, risk, targets } = offer;
+  const pick = (some: readonly Target[]): Target | undefined =>
+    some.find(({ objections }) => objections.length === 0) ?? some[0];
+  if (finding.subject.kind === "cluster" || finding.subject.kind === "node") return pick(targets);
+  const own = pick(findOwnTargets(offer, finding));
+  // Any other target is a guess. That is never made if data may be lost, or if it could fail over another shard.
+  if (own !== undefined || risk === "R3" || (handsOver(action) && finding.subject.kind === "object")) return own;
+  const ofOthers = new Set(
+    findings.flatMap(({ code, subject }) =>
+      code === finding.code && "member" in subject ? ["object" in subject ? subject.object : subject.member] : [],
+    ),
+  );
+  return pick(targets.filter(({ target }) => !ofOthers.has(target)));
+}
+
+function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: Finding): readonly Target[] {
+  if (!("member" in subject)) return [];
+  const { member } = subject;
+  const object = "object" in subject ? subject.object : null;
+  const replicas = String(facts["replicas"] ?? "").split(", ");
+  const tests: readonly ((one: Target) => boolean)[] = [
+    // Two servers may each have a replication slot of the same name.
+    ({ target }) => target === `${object} (${member})`,
+    ({ target }) => target === object,
+    // A table is acted on with its keyspace: `shop.orders`.
+    ({ target }) => object?.startsWith(`${target}.`) === true,
+    // A leader with a problem is helped by handing its role to another member.
+    ({ relieves }) => handsOver(action) && relieves === member,
+    ({ target }) => handsOver(action) && replicas.includes(target),
+    ({ target }) => target.split(", ").includes(member),
+  ];
+  return tests.map((test) => targets.filter(test)).find(({ length }) => length > 0) ?? [];
 }
 
 /** Pure. What the readings since a plan was made have against it; its approval reads anew, whatever they say. */

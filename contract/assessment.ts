@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { allowedSchema } from "./automatic";
 import { balanceSchema } from "./balance";
 import { consistencySchema } from "./consistency";
 import { evidenceSchema } from "./figure";
@@ -70,6 +71,8 @@ export const clusterSummarySchema = z.object({
   withoutSuccessor: z.array(z.string()),
   takenAt: z.number().nullable(),
   staleAfterMs: z.number(),
+  /** The recoveries that may start automatically; absent if none was ever allowed. */
+  automatic: allowedSchema.optional(),
   openRunId: z.string().nullable(),
   /** Null where it may call people; it ends by itself. */
   mute: muteSchema.nullable(),

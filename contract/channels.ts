@@ -321,6 +321,8 @@ export const requests = {
           .optional(),
         /** Names of the cluster, its hosts, addresses and people are replaced, to show it to strangers. */
         isAnonymous: z.boolean().optional(),
+        /** Of a PDF: adds commands, raw responses and all tables to the summary. The other formats are not affected. */
+        hasEvidence: z.boolean().optional(),
         /** Of a JSON report. Default: 2. */
         schemaVersion: z.literal([1, 2]).optional(),
       })

@@ -4,6 +4,7 @@ import { findingSchema, levelSchema, type Level } from "./health";
 import { episodeSchema, stretchSchema, type Episode, type Past, type Stretch } from "./past";
 import { runRecordSchema, type RunRecord } from "./recovery";
 import { coursesOf, takeovers } from "./story";
+import { handsOver } from "./topology-of";
 
 const endSchema = episodeSchema.shape.end;
 
@@ -37,6 +38,10 @@ export const periodSchema = stretchSchema.extend({
   /** Of the degraded time, that in which it may have been critical: this could not be told. */
   fearedMs: z.number(),
   incidents: z.array(incidentSchema),
+  /** Interruptions that planned work caused and ended, such as the write pause of a switchover. They are no incidents. */
+  planned: z.array(incidentSchema).optional(),
+  /** The level over time, for the timeline. */
+  levels: z.array(stretchSchema.extend({ level: levelSchema })).optional(),
   /** Who took over and what was done outside of every incident, as in planned work. */
   between: incidentSchema.pick({ takeovers: true, runs: true }),
   /** What else was found for certain, and what may have been critical, by its beginning. */
@@ -72,7 +77,7 @@ export function incidentsOf(past: Pick<Past, "episodes">, runs: readonly RunReco
       cause,
       consequences: cause === null ? [] : chainUnder(cause, findings).filter(({ level }) => level !== "unknown"),
       takeovers: leads.filter(({ fromMs }) => belongsTo(spell, fromMs)).map(({ kind: _kind, ...one }) => one),
-      runs: runs.filter(({ approvedAt }) => belongsTo(spell, approvedAt)),
+      runs: runs.filter((run) => belongsTo(spell, run.approvedAt) || wasRunningAt(run, spell.fromMs)),
     };
   });
 }
@@ -83,9 +88,11 @@ export function periodOf(past: Past, runs: readonly RunRecord[]): Period {
     Math.max(0, Math.min(one.untilMs, past.untilMs) - Math.max(one.fromMs, past.fromMs));
   const levelMs: Record<Level, number> = { ok: 0, watch: 0, degraded: 0, critical: 0, unknown: 0 };
   for (const one of past.episodes) if (one.told.kind === "level") levelMs[one.told.level] += within(one);
-  const incidents = incidentsOf(past, runs).map((one) => cutTo(past, one));
+  const outages = incidentsOf(past, runs).map((one) => cutTo(past, one));
+  const planned = outages.filter((one) => findPlannedRun(past, one) !== undefined);
+  const incidents = outages.filter((one) => !planned.includes(one));
   const feared = fearedIn(past);
-  const causes = new Set(incidents.map(({ cause }) => cause));
+  const causes = new Set(outages.map(({ cause }) => cause));
   const isBetween = (atMs: number): boolean =>
     atMs >= past.fromMs && atMs <= past.untilMs && !incidents.some((one) => belongsTo(one, atMs));
   return {
@@ -95,11 +102,15 @@ export function periodOf(past: Past, runs: readonly RunRecord[]): Period {
     levelMs,
     fearedMs: feared.reduce((sum, one) => sum + within(one), 0),
     incidents,
+    planned,
+    levels: past.episodes.flatMap(({ told, fromMs, untilMs }) =>
+      told.kind === "level" ? [{ fromMs, untilMs, level: told.level }] : [],
+    ),
     between: {
       takeovers: takeovers(past)
         .filter(({ fromMs }) => isBetween(fromMs))
         .map(({ kind: _kind, ...one }) => one),
-      runs: runs.filter(({ approvedAt }) => isBetween(approvedAt)),
+      runs: runs.filter((run) => isBetween(run.approvedAt) && !incidents.some((one) => one.runs.includes(run))),
     },
     others: coursesOf(past)
       .filter(({ finding }) => finding.explainedBy === null && !causes.has(finding))
@@ -109,6 +120,36 @@ export function periodOf(past: Past, runs: readonly RunRecord[]): Period {
       ),
     unwatched: gapsIn(past),
   };
+}
+
+/** Polls notice the start and the end of an interruption some seconds after the run caused them. */
+const pollDelayMs = 30_000;
+
+/** A run that is in doubt or was abandoned may end days later, and explains no outage in between. */
+const maxRunMs = 6 * 3_600_000;
+
+export function wasRunningAt(
+  { approvedAt, endedAt }: Pick<RunRecord, "approvedAt" | "endedAt">,
+  atMs: number,
+): boolean {
+  return approvedAt <= atMs && atMs <= Math.min(endedAt ?? Infinity, approvedAt + maxRunMs);
+}
+
+/**
+ * The run that made an outage a planned one: an operator approved it before the outage, it is known to interrupt service, it succeeded,
+ * and the outage ended with it. A failover of a cluster that was already in trouble is not planned.
+ */
+export function findPlannedRun({ episodes }: Pick<Past, "episodes">, outage: Incident): RunRecord | undefined {
+  return outage.runs.find(({ action, state, isAutomatic, approvedAt, endedAt }) => {
+    if (state !== "done" || isAutomatic === true || endedAt === null || approvedAt > outage.fromMs) return false;
+    if (outage.end !== "over" || outage.untilMs > endedAt + pollDelayMs) return false;
+    if (/\/switchover$|^(?:postgresql|patroni)\/rolling-restart$/.test(action)) return true;
+    const before = episodes.findLast(({ told, fromMs }) => told.kind === "level" && fromMs <= approvedAt)?.told;
+    const wasHealthy = before?.kind === "level" && (before.level === "ok" || before.level === "watch");
+    return (
+      wasHealthy && (handsOver(action) || /^(?:postgresql|patroni)\/restart-server$|\/move-leadership$/.test(action))
+    );
+  });
 }
 
 /** An incident keeps its true beginning, but what lay before the time is not counted for it. */

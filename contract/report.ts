@@ -7,6 +7,7 @@ import { evidenceDetailSchema } from "./figure";
 import { periodSchema } from "./period";
 import { levelSchema } from "./health";
 import { languageSchema, sentenceSchema } from "./sentence";
+import { statusSchema } from "./status";
 
 export const reportFormatSchema = z.enum(["html", "pdf", "md", "csv", "figures.csv", "json"]);
 export type ReportFormat = z.infer<typeof reportFormatSchema>;
@@ -22,6 +23,8 @@ export const reportSchema = z.object({
   assessment: assessmentSchema,
   /** Of the cluster when the report was made: the level of `assessment` is of when it was read, which may be too long ago to be relied on. */
   levelNow: levelSchema,
+  /** Health, balance and consistency when the report was made. */
+  status: statusSchema.optional(),
   isStale: z.boolean(),
   /** How it was over the time the report is about. */
   period: periodSchema,

@@ -3,7 +3,7 @@ import type { Assessment } from "./assessment";
 import type { Balance } from "./balance";
 import { findOutliers } from "./balance-limits";
 import type { FactTable } from "./consistency";
-import { saidOf } from "./findings";
+import { listDownMembers, saidOf } from "./findings";
 import type { Finding, Level } from "./health";
 import { bySeverity, levelOf } from "./level";
 import { sentence, type Sentence } from "./sentence";
@@ -155,7 +155,12 @@ function findUnreadShares({ measure, shares, verdict }: Balance): readonly Conce
 
 export function judgeConsistency(assessment: Assessed): Verdict {
   const { witnesses, tables, maps, states = [] } = assessment.consistency;
-  const findings = selectFindings(assessment, dataFindings);
+  // A server that is known to be down explains why its value is missing, and has a recovery.
+  const silent = new Set(
+    witnesses.flatMap((table) => table.witnesses.flatMap(({ member, agrees }) => (agrees === null ? [member] : []))),
+  );
+  const down = assessment.findings.filter((one) => listDownMembers([one]).some((member) => silent.has(member)));
+  const findings = [...selectFindings(assessment, dataFindings), ...down];
   const unknown = (detail: Sentence): Concern => ({
     level: "unknown",
     headline: sentence("report/verdict.consistency-unknown"),

@@ -10,7 +10,7 @@ import type { Monitor } from "../monitor/monitor";
 import type { Runner } from "../recovery/runner";
 import { buildReport } from "../report/build-report";
 import { changesSince, lastReport, reportedOf, withReport } from "../report/since-last";
-import { reportAsHtml } from "../report/as-html";
+import { reportAsHtml, summaryAsHtml } from "../report/as-html";
 import { figuresAsCsv, reportAsCsv } from "../report/as-csv";
 import { reportAsJson } from "../report/as-json";
 import { reportAsMarkdown } from "../report/as-markdown";
@@ -21,7 +21,7 @@ import type { PastStore } from "../store/past";
 import { RequestError } from "./answer";
 import { catalogues } from "./catalogue";
 import type { CoreParts } from "./port";
-import { convertReport, type ReportSchemaVersion } from "./report-compatibility";
+import { convertReport } from "./report-compatibility";
 
 const dayMs = 86_400_000;
 
@@ -39,8 +39,9 @@ interface ReportExportParts {
 export async function exportReport(
   parts: ReportExportParts,
   clusters: readonly Cluster[],
-  { clusterId, format, language, periodMs = dayMs, isAnonymous = false, schemaVersion = 2 }: Takes<"report:export">,
+  asked: Takes<"report:export">,
 ): Promise<Gives<"report:export">> {
+  const { clusterId, format, language, periodMs = dayMs, isAnonymous = false } = asked;
   const [one] = clusters;
   const isWhole = clusterId === null;
   if (!isWhole && one !== undefined) readOf(parts, one);
@@ -58,7 +59,7 @@ export async function exportReport(
   const unread = clusters
     .filter((cluster) => !read.includes(cluster))
     .map((cluster, at) => (isAnonymous ? `cluster-${read.length + at + 1}` : cluster.name));
-  writeWhole(path, await written(parts.core, format, { reports, unread }, isWhole, schemaVersion));
+  writeWhole(path, await written(parts.core, format, { reports, unread }, isWhole, asked));
   await parts.reported.update((kept) => made.reduce((all, { reported }) => withReport(all, reported), kept));
   return { path };
 }
@@ -101,7 +102,7 @@ function written(
   format: ReportFormat,
   { reports, unread }: { readonly reports: readonly Report[]; readonly unread: readonly string[] },
   isWhole: boolean,
-  schemaVersion: ReportSchemaVersion,
+  { schemaVersion = 2, hasEvidence = false }: Takes<"report:export">,
 ): string | Promise<Uint8Array> {
   const [report] = reports;
   if (report === undefined) throw new Error("a report is of something");
@@ -112,7 +113,7 @@ function written(
     case "html":
       return html(false);
     case "pdf":
-      return printerOf(core)(html(true));
+      return printerOf(core)(isWhole || hasEvidence ? html(true) : summaryAsHtml(report, catalogue));
     case "md":
       return isWhole ? fleetAsMarkdown(reports, catalogue, unread) : reportAsMarkdown(report, catalogue);
     case "csv":

@@ -57,6 +57,7 @@ export function summaryOf(
     withoutSuccessor: irreplaceable(assessment?.ifGone ?? []).slice(0, mostOthers),
     takenAt: assessment?.takenAt ?? null,
     staleAfterMs: assessment?.staleAfterMs ?? 0,
+    ...(cluster.automatic !== undefined && { automatic: cluster.automatic }),
     openRunId,
     mute,
   };

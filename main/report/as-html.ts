@@ -9,29 +9,22 @@ import type { Finding, Level, NamedFigure } from "../../contract/health";
 import type { RunRecord } from "../../contract/recovery";
 import type { Report } from "../../contract/report";
 import { sentence, type Catalogue } from "../../contract/sentence";
+import { describesReplicas } from "../../contract/verdicts";
 import { frontOf } from "./front";
 import { frontAsHtml, restAsHtml } from "./front-as-html";
 import { documentOf, escape, marks, pageOf, type Page } from "./html-page";
+import { drawBalance, drawStates, drawTopology } from "./pictures";
 
-/** The report for people: one file, printable, that fetches nothing and runs nothing. On paper nothing can be opened, so all of it is. */
+/** The report for people: one printable file that fetches nothing and runs nothing. Paper cannot be unfolded, so there the evidence is open. */
 export function reportAsHtml(report: Report, catalogue: Catalogue, isOnPaper = false): string {
   const page = pageOf(report, catalogue);
-  const front = frontOf(report, catalogue);
   const { assessment } = report;
-  const digest = createHash("sha256").update(JSON.stringify(report)).digest("hex");
-  const title = `${assessment.name} · ${page.word("report/title")}`;
-  const parts = [
+  const front = frontOf(report, catalogue);
+  return assemble(page, [
     frontAsHtml(page, front),
     restAsHtml(page, front),
-    section(
-      page,
-      "report/findings",
-      assessment.findings.length === 0
-        ? note(page, "report/no-findings")
-        : worstFirst(assessment.findings)
-            .map((one) => finding(page, one))
-            .join(""),
-    ),
+    findings(page, Infinity),
+    section(page, "report/topology", drawTopology(page)),
     section(page, "report/tolerance", tolerances(page) + ifGone(page)),
     section(
       page,
@@ -56,16 +49,58 @@ export function reportAsHtml(report: Report, catalogue: Catalogue, isOnPaper = f
     section(
       page,
       "report/consistency",
-      assessment.consistency.witnesses.map((one) => witness(page, one)).join("") +
-        assessment.consistency.tables.map((one) => factTable(page, one)).join(""),
+      `<p>${escape(front.consistency.text)}</p>${drawStates(page)}` +
+        assessment.consistency.tables.map((one) => factTable(page, one)).join("") +
+        assessment.consistency.witnesses.map((one) => witness(page, one)).join(""),
     ),
-    section(page, "report/balance", assessment.balances.map((one) => balance(page, one)).join("")),
+    section(page, "report/balance", `<p>${escape(front.balance.text)}</p>${balances(page, false)}`),
     section(page, "report/runs", runs(page)),
     section(page, "report/evidence", evidence(page, isOnPaper)),
     section(page, "report/limits", note(page, "report/limits-text")),
-  ];
+  ]);
+}
+
+/** The default PDF: a few pages without commands, raw responses or tables of every metric. */
+export function summaryAsHtml(report: Report, catalogue: Catalogue): string {
+  const page = pageOf(report, catalogue);
+  const front = frontOf(report, catalogue);
+  const { journalProblem, assessment } = report;
+  return assemble(page, [
+    frontAsHtml(page, front),
+    section(page, "report/topology", drawTopology(page)),
+    assessment.findings.length === 0 ? "" : findings(page, maxSummaryFindings),
+    section(page, "report/balance", `<p>${escape(front.balance.text)}</p>${balances(page, true)}`),
+    section(
+      page,
+      "report/consistency",
+      `<p>${escape(front.consistency.text)}</p>${drawStates(page)}${summarizeConsistency(page)}`,
+    ),
+    restAsHtml(page, front),
+    section(
+      page,
+      "report/limits",
+      (journalProblem === null ? "" : `<p class="missing">${page.said(journalProblem)}</p>`) +
+        note(page, "report/limits-text") +
+        note(page, "report/summary-only"),
+    ),
+  ]);
+}
+
+const maxSummaryFindings = 4;
+
+function assemble(page: Page, parts: readonly string[]): string {
+  const { report } = page;
+  const digest = createHash("sha256").update(JSON.stringify(report)).digest("hex");
   const footer = `<footer>${page.said(sentence("report/journal", { head: report.journalHead }))}<br>Evenkeel ${escape(report.appVersion)} · SHA-256 ${digest}</footer>`;
+  const title = `${report.assessment.name} · ${page.word("report/title")}`;
   return documentOf(report.language, title, [...parts, footer].join("\n"));
+}
+
+function findings(page: Page, max: number): string {
+  const all = worstFirst(page.report.assessment.findings);
+  const shown = all.slice(0, max).map((one) => finding(page, one));
+  const rest = all.length > max ? `<p>${page.said(sentence("report/more", { count: all.length - max }))}</p>` : "";
+  return section(page, "report/findings", all.length === 0 ? note(page, "report/no-findings") : shown.join("") + rest);
 }
 
 function section(page: Page, code: string, body: string): string {
@@ -174,16 +209,43 @@ function factTable(page: Page, table: FactTable): string {
   return `<h3>${page.word(table.name)}</h3>${incomplete}<table><thead><tr><th></th>${heads}</tr></thead><tbody>${rows.join("")}</tbody></table>${notes()}`;
 }
 
-function balance(page: Page, one: Balance): string {
-  const amounts = one.shares.map(({ amount }) =>
-    amount.state === "known" && typeof amount.value === "number" ? amount.value : 0,
-  );
-  const most = Math.max(1, ...amounts);
+/** The summary draws the measures that are out of balance, or else the first ones. */
+function balances(page: Page, isSummary: boolean): string {
+  const all = page.report.assessment.balances;
+  const uneven = all.filter(({ verdict }) => verdict === "skewed");
+  return (isSummary ? [...new Set([...uneven, ...all])].slice(0, 2) : all)
+    .map((one) => drawBalance(page, one) + (isSummary ? "" : shares(page, one)))
+    .join("");
+}
+
+function shares(page: Page, one: Balance): string {
   const rows = one.shares.map(
-    ({ member, amount }, at) =>
-      `<tr><th>${escape(member)}</th><td>${amount.state !== "known" ? "" : `<meter min="0" max="${most}" value="${amounts[at] ?? 0}"></meter> `}${page.figure(amount)}</td></tr>`,
+    ({ member, amount }) => `<tr><th>${escape(member)}</th><td>${page.figure(amount)}</td></tr>`,
   );
-  return `<h3>${page.word(one.measure)}</h3><table><tbody>${rows.join("")}</tbody></table><p class="small">${page.word("report/skew")}: ${page.figure(one.skew)}</p>`;
+  return `<table><tbody>${rows.join("")}</tbody></table><p class="small">${page.word("report/skew")}: ${page.figure(one.skew)}</p>`;
+}
+
+const maxSummaryRows = 10;
+
+/** One line per check, and the tables that describe replicas. */
+function summarizeConsistency(page: Page): string {
+  const { witnesses, tables } = page.report.assessment.consistency;
+  const checks = witnesses.map(
+    ({ claim, verdict }) => `<tr><td>${page.word(claim)}</td><td>${page.word(`report/verdict.${verdict}`)}</td></tr>`,
+  );
+  const replicas = tables
+    .filter((table) => describesReplicas(table) && table.rows.length > 0)
+    .map(
+      (table) =>
+        factTable(page, { ...table, rows: table.rows.slice(0, maxSummaryRows) }) + more(page, table.rows.length),
+    );
+  return `${replicas.join("")}<h3>${page.word("report/agreement")}</h3><table><tbody>${checks.join("")}</tbody></table>`;
+}
+
+function more(page: Page, count: number): string {
+  return count <= maxSummaryRows
+    ? ""
+    : `<p>${page.said(sentence("report/more", { count: count - maxSummaryRows }))}</p>`;
 }
 
 function run(page: Page, one: RunRecord): string {

@@ -9,6 +9,7 @@ import type { RunRecord } from "../../contract/recovery";
 import type { Report } from "../../contract/report";
 import { sentence, type Language, type Sentence } from "../../contract/sentence";
 import { redactAll } from "../../contract/redact";
+import { assessStatusNow } from "../../contract/verdicts";
 
 export interface ReportParts {
   readonly cluster: Cluster;
@@ -41,6 +42,7 @@ export function buildReport(parts: ReportParts): Report {
     cluster: parts.cluster,
     assessment: redactAll(parts.assessment),
     levelNow: levelNow(parts.assessment, parts.generatedAt),
+    status: assessStatusNow(parts.assessment, parts.generatedAt),
     isStale: isStale(parts.assessment, parts.generatedAt),
     period: redactAll(periodOf(withoutEvidence(parts.past), parts.runs)),
     pastProblem: parts.past.problem ?? missing(parts.past),

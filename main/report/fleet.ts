@@ -5,7 +5,7 @@ import type { Report } from "../../contract/report";
 import { say } from "../../contract/say";
 import { sentence, type Catalogue, type Code, type Fact } from "../../contract/sentence";
 import { frontAsHtml } from "./front-as-html";
-import { frontOf, type Front } from "./front";
+import { frontOf, sumCriticalMs, type Front } from "./front";
 import { lengthOf } from "./front-words";
 import { documentOf, escape, marks, pageOf } from "./html-page";
 import { reportAsJson } from "./as-json";
@@ -27,7 +27,7 @@ function fleetFront(reports: readonly Report[], catalogue: Catalogue, unread: re
     .map((report) => ({ report, front: frontOf(report, catalogue) }))
     .toSorted((one, other) => bySeverity(one.front.level, other.front.level));
   const hit = reports.filter(({ period }) => period.incidents.length > 0);
-  const criticalMs = hit.reduce((sum, { period }) => sum + period.levelMs.critical, 0);
+  const criticalMs = hit.reduce((sum, { period }) => sum + sumCriticalMs(period.incidents), 0);
   const unwatched = reports.filter(({ period }) => isMostlyUnwatched(period)).length;
   const answer =
     hit.length === 0

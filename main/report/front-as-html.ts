@@ -3,6 +3,7 @@ import { sentence } from "../../contract/sentence";
 import type { Front, Row } from "./front";
 import { escape, marks, type Page } from "./html-page";
 import type { ToDo } from "./outlook";
+import { drawTimeline } from "./pictures";
 
 /** More incidents than this are no first page; the CSV has them all. */
 const mostRows = 8;
@@ -16,8 +17,9 @@ export function frontAsHtml(page: Page, front: Front): string {
   const unknowns = assessment.unknowns === 0 ? "" : ` ${verdict("unknown", page.said(doubts))}`;
   return `<header><p class="kind">${page.word("report/title")}</p><h1>${escape(assessment.name)}</h1>
 <p>${escape(front.period)}</p><p class="answer ${front.level}"><span>${marks[front.level]}</span> ${escape(front.answer)}</p>
-${paragraphs(front.notes)}${happened(page, "report/happened", front.incidents)}${doneBetween(page, front)}
+${drawTimeline(page)}${paragraphs(front.notes)}${happened(page, "report/happened", front.incidents)}${doneBetween(page, front)}
 <h2>${page.word("report/now")}</h2>${verdict(levelNow, page.word(`report/level.${levelNow}`))}${unknowns}
+${(["balance", "consistency"] as const).map((aspect) => `<p class="aspect ${front[aspect].level}">${marks[front[aspect].level]} <b>${page.word(`report/${aspect}`)}</b> · ${escape(front[aspect].text)}</p>`).join("")}
 <h2>${page.word("report/risks")}</h2><ul>${front.risks.map((one) => `<li>${escape(one)}</li>`).join("")}</ul>
 <h2>${page.word("report/decide")}</h2>${toDecide(page, front.decisions)}
 <p class="small">${escape(front.made)}</p>${front.caveats.map((one) => `<p class="missing">${escape(one)}</p>`).join("")}</header>`;
@@ -58,7 +60,7 @@ function happened(page: Page, code: string, rows: readonly Row[]): string {
     .slice(-mostRows)
     .map(
       ({ level, since, length, what, more }) =>
-        `<tr><th>${marks[level]} ${escape(since)}</th><td>${escape(length)}</td><td><b>${escape(what)}</b>${more.map((one) => `<br>${escape(one)}`).join("")}</td></tr>`,
+        `<tr><th>${marks[level]} ${escape(since)}</th><td class="length">${escape(length)}</td><td><b>${escape(what)}</b>${more.map((one) => `<br>${escape(one)}`).join("")}</td></tr>`,
     );
   return `<h2>${page.word(code)}</h2>${leftOut(page, rows.length - cells.length)}<table><tbody>${cells.join("")}</tbody></table>`;
 }

@@ -1,7 +1,9 @@
 import type { Level } from "../../contract/health";
+import { levelOf } from "../../contract/level";
 import { isMostlyUnwatched, levelOfPeriod, type Incident, type Period } from "../../contract/period";
 import type { Report } from "../../contract/report";
 import type { Catalogue, Code } from "../../contract/sentence";
+import { judgeBalance, judgeConsistency, type Verdict } from "../../contract/verdicts";
 import { orDash, wordsFor, type FrontWords } from "./front-words";
 import { decisionsIn, risksIn, type ToDo } from "./outlook";
 
@@ -19,6 +21,8 @@ export interface Front {
   /** What is other than in the last report; null where there was none. */
   readonly changes: { readonly title: string; readonly lines: readonly string[] } | null;
   readonly now: string;
+  readonly balance: Conclusion;
+  readonly consistency: Conclusion;
   /** What may come next. */
   readonly risks: readonly string[];
   readonly decisions: readonly ToDo[];
@@ -26,6 +30,11 @@ export interface Front {
   readonly made: string;
   /** Why what is said of now may not be so. */
   readonly caveats: readonly string[];
+}
+
+export interface Conclusion {
+  readonly level: Level;
+  readonly text: string;
 }
 
 export interface Row {
@@ -50,7 +59,8 @@ export function frontOf(report: Report, catalogue: Catalogue): Front {
   const found = period.others.map((one) => foundRow(words, one));
   // What may have been an outage belongs on the first page.
   const happened = [
-    ...period.incidents.map((one) => incidentRow(words, one)),
+    ...period.incidents.map((one) => incidentRow(words, period, one)),
+    ...(period.planned ?? []).map((one) => plannedRow(words, period, one)),
     ...found.filter(({ level }) => level === "unknown"),
   ];
   return {
@@ -63,16 +73,28 @@ export function frontOf(report: Report, catalogue: Catalogue): Front {
     others: found.filter(({ level }) => level !== "unknown"),
     changes: report.changes === null ? null : changesIn(words, report.changes),
     now: tell("report/now-is", { level: `report/level.${report.levelNow}` }),
+    balance: conclude(words, report, judgeBalance(report.assessment)),
+    consistency: conclude(words, report, judgeConsistency(report.assessment)),
     risks: risksIn(words, report),
     decisions: decisionsIn(words, report),
     ...originOf(words, report),
   };
 }
 
+function conclude({ tell, said, finding }: FrontWords, { isStale, language }: Report, verdict: Verdict): Conclusion {
+  if (isStale && verdict.level === "ok") return { level: "unknown", text: tell("report/verdict.stale") };
+  const { headline, details } = verdict;
+  const first = "level" in headline ? finding(headline) : said(headline) + (language === "en" ? "." : "。");
+  return {
+    level: isStale ? levelOf([verdict, { level: "unknown" }]) : verdict.level,
+    text: [first, ...details.map(said)].join(" "),
+  };
+}
+
 function answerOf({ tell, length }: FrontWords, period: Period): string {
   const { incidents, levelMs, fearedMs } = period;
   const level = levelOfPeriod(period);
-  const criticalMs = incidents.reduce((sum, one) => sum + one.criticalMs, 0);
+  const criticalMs = sumCriticalMs(incidents);
   const feared = fearedMs > 0 ? [tell("report/answer.feared", { length: length(fearedMs) })] : [];
   const answers: Readonly<Record<Level, readonly string[]>> = {
     critical: [tell("report/answer.critical", { count: incidents.length, length: length(criticalMs) }), ...feared],
@@ -84,7 +106,13 @@ function answerOf({ tell, length }: FrontWords, period: Period): string {
     unknown: [tell(unknownAnswer(period))],
     ok: [tell("report/answer.ok")],
   };
-  return answers[level].join(" ");
+  const planned = period.planned ?? [];
+  const paused = planned.length > 0 ? [tell("report/answer.planned", { length: length(sumCriticalMs(planned)) })] : [];
+  return [...answers[level], ...paused].join(" ");
+}
+
+export function sumCriticalMs(outages: readonly Incident[]): number {
+  return outages.reduce((sum, one) => sum + one.criticalMs, 0);
 }
 
 /** Availability and time to recovery. */
@@ -192,14 +220,30 @@ function deedsIn(words: FrontWords, { takeovers, runs }: Period["between"]): Fro
     .map(({ atMs, text }) => ({ since: at(atMs), what: text }));
 }
 
-function incidentRow(words: FrontWords, incident: Incident): Row {
-  const { tell, at, finding } = words;
+/** The length is the time that the cluster was critical, as in the summary and the receipt. One that began before the period keeps its whole length. */
+function measureOutage(
+  words: FrontWords,
+  period: Period,
+  outage: Incident,
+): Pick<Row, "since" | "lengthMs" | "length"> {
+  const lengthMs = outage.fromMs < period.fromMs ? outage.untilMs - outage.fromMs : outage.criticalMs;
+  const length = ended(words, { fromMs: 0, untilMs: lengthMs, end: outage.end });
+  return { since: words.at(outage.fromMs), lengthMs, length };
+}
+
+/** The run and the role change are listed with the other planned work. */
+function plannedRow(words: FrontWords, period: Period, outage: Incident): Row {
+  const run = outage.runs.findLast(({ approvedAt, state }) => approvedAt <= outage.fromMs && state === "done");
+  const what = words.tell("report/planned-row", { act: run === undefined ? "" : words.act(run) });
+  return { level: "watch", ...measureOutage(words, period, outage), what, more: [] };
+}
+
+function incidentRow(words: FrontWords, period: Period, incident: Incident): Row {
+  const { tell, finding } = words;
   const { cause, consequences, runs } = incident;
   return {
     level: "critical",
-    since: at(incident.fromMs),
-    lengthMs: incident.untilMs - incident.fromMs,
-    length: ended(words, incident),
+    ...measureOutage(words, period, incident),
     what: cause === null ? tell("report/level.critical") : finding(cause),
     more: [
       ...[...new Set(consequences.map(finding))].slice(0, mostFollowed),

@@ -22,6 +22,10 @@ const ownWords = new Set([
   "schema",
   "state",
   "level",
+  "health",
+  "balance",
+  "consistency",
+  "states",
   "action",
   "unit",
   "outcome",
@@ -72,7 +76,7 @@ function namesOf(reports: readonly Report[]): ReadonlyMap<string, string> {
   add("member", ({ cluster, changes }) => [...cluster.members.map(({ member }) => member), ...(changes?.left ?? [])]);
   // Who led may have left since.
   add("former-member", ({ period }) =>
-    [...period.incidents, period.between]
+    [...period.incidents, ...(period.planned ?? []), period.between]
       .flatMap(({ takeovers }) => takeovers)
       .flatMap(({ member, before }) => [member, before?.member]),
   );

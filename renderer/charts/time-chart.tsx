@@ -127,6 +127,7 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
             allowDataOverflow
             ticks={ticks}
             interval={0}
+            padding={{ bottom: 2 }}
             tickFormatter={format}
             tick={axisText}
             tickLine={false}

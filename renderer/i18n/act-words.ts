@@ -6,6 +6,8 @@ export interface ActWords {
   readonly title: (act: Wanted) => string;
   /** What it brings and costs; empty where its engine has no words for that. */
   readonly effect: (act: Wanted) => string;
+  /** A target as a list shows it. Engines name the whole cluster by an English phrase, which is translated here. */
+  readonly targetName: (target: string) => string;
 }
 
 export function useActWords(): ActWords {
@@ -14,5 +16,6 @@ export function useActWords(): ActWords {
     title: ({ action, target }) =>
       has(`${action}.on`) ? word(`${action}.on`, { target }) : word("ui/run-of", { action, target }),
     effect: ({ action, target }) => (has(`${action}.effect`) ? word(`${action}.effect`, { target }) : ""),
+    targetName: (target) => (/^all(?: masters| that are dead)?$/.test(target) ? word("ui/target-all") : target),
   };
 }

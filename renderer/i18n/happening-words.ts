@@ -21,7 +21,10 @@ export function useHappeningWords(): (happening: Happening) => string {
         return word("ui/logged", { member: happening.member, what: happening.code });
       case "run": {
         const { run } = happening;
-        const done = word("ui/story-approved", { operator: run.operator, act: title(run) });
+        const done = word(run.isAutomatic === true ? "ui/story-automatic" : "ui/story-approved", {
+          operator: run.operator,
+          act: title(run),
+        });
         return `${done}${word("ui/comma")}${word(`ui/run.${run.state}`)}`;
       }
     }

@@ -5,7 +5,7 @@ import { useDay, type Day } from "../state/days";
 import { briefAge } from "./time-model";
 import type { LevelSpan } from "./history-model";
 
-const width = 144;
+const width = 96;
 
 /** The last 24 hours of a cluster: flapping is seen, not read. */
 export const DayStrip = memo(function DayStrip({ clusterId }: { readonly clusterId: string }): ReactElement | null {

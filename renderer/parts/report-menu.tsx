@@ -13,6 +13,7 @@ export function ReportMenu({ clusterId }: { readonly clusterId: string | null })
   const { word, language } = useWords();
   const [days, setDays] = useState<(typeof periods)[number]>(periods[0]);
   const [isAnonymous, setAnonymous] = useState(false);
+  const [hasEvidence, setEvidence] = useState(false);
   const lengthOf = (one: (typeof periods)[number]): string =>
     one === "last"
       ? word("ui/report-since-last")
@@ -49,9 +50,20 @@ export function ReportMenu({ clusterId }: { readonly clusterId: string | null })
         >
           {word("ui/report-anonymous")}
         </Menu.Item>
+        {clusterId !== null && (
+          <Menu.Item
+            role="menuitemcheckbox"
+            aria-checked={hasEvidence}
+            closeMenuOnClick={false}
+            rightSection={hasEvidence ? <IconCheck size={14} aria-hidden /> : null}
+            onClick={() => setEvidence(!hasEvidence)}
+          >
+            {word("ui/report-evidence")}
+          </Menu.Item>
+        )}
         <Menu.Divider />
         {reportFormatSchema.options.map((format) => (
-          <Menu.Item key={format} onClick={() => void saveReport(clusterId, format, days, isAnonymous)}>
+          <Menu.Item key={format} onClick={() => void saveReport(clusterId, format, days, isAnonymous, hasEvidence)}>
             {word(`ui/export-${format}`)}
           </Menu.Item>
         ))}

@@ -157,10 +157,13 @@ export async function saveReport(
   format: ReportFormat,
   days: number | "last" = 1,
   isAnonymous = false,
+  hasEvidence = false,
 ): Promise<void> {
   const { language } = useStore.getState().preferences;
   const periodMs = days === "last" ? days : days * 86_400_000;
-  const saved = await ask(request("report:export", { clusterId, format, language, periodMs, isAnonymous }));
+  const saved = await ask(
+    request("report:export", { clusterId, format, language, periodMs, isAnonymous, hasEvidence }),
+  );
   if (saved !== null) useStore.setState({ written: saved.path });
 }
 

@@ -23,6 +23,7 @@ function isSame(one: ClusterSummary, other: ClusterSummary): boolean {
     one.openRunId === other.openRunId &&
     one.mute?.untilMs === other.mute?.untilMs &&
     one.name === other.name &&
+    JSON.stringify(one.automatic) === JSON.stringify(other.automatic) &&
     one.environment === other.environment &&
     one.nodes.length === other.nodes.length &&
     one.memberCount === other.memberCount

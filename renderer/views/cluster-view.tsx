@@ -7,6 +7,7 @@ import { isStale } from "../../contract/level";
 import { ageStatus, aspects, unknownStatus } from "../../contract/status";
 import { request } from "../api";
 import { useWords } from "../i18n/words";
+import { AutomaticTag } from "../parts/automatic-tag";
 import { useClock } from "../parts/clock";
 import { ClusterSettings } from "../parts/cluster-settings";
 import { ContainedView } from "../parts/contained-view";
@@ -127,6 +128,7 @@ const Head = memo(function Head({ clusterId, isNow }: HeadProps): ReactElement {
         <div className="row wraps grow">
           <h1 style={{ overflowWrap: "anywhere" }}>{name}</h1>
           <EnvironmentMenu clusterId={clusterId} />
+          {isNow && <AutomaticTag clusterId={clusterId} />}
           <span className="dim">
             {has(`${engine}/title`) ? word(`${engine}/title`) : engine}
             {word("ui/comma")}

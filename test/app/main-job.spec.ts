@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { copyFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test, type Page } from "@playwright/test";
@@ -78,9 +78,14 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
   expect(await accessibilityProblems(page)).toEqual([]);
   await recover(page, "Fail over to keel-2", () => picture(page, "7-plan"));
   await expect.poll(async () => (await lab.primary())?.name).toBe("keel-2");
-  await page.getByLabel("What was seen").fill("keel-2 took over");
-  await page.getByRole("button", { name: "Acknowledge" }).click();
-  await recover(page, "Bring keel-1 back as a standby", () => picture(page, "8-rejoin-plan"));
+  // The receipt's next step acknowledges the failover, so nothing refuses it.
+  await page.getByRole("button", { name: "Bring keel-1 back as a standby…" }).click();
+  await expect(page.getByText("Checked before it starts")).toBeVisible();
+  await page.getByLabel("Confirmation").pressSequentially("demo");
+  await picture(page, "8-rejoin-plan");
+  await page.getByRole("button", { name: "Bring keel-1 back as a standby", exact: true }).click();
+  await expect(page.getByText(/approved: Bring keel-1 back as a standby/)).toBeVisible({ timeout: 90_000 });
+  await expect(page.getByRole("region", { name: "done and verified" })).toBeVisible({ timeout: 90_000 });
   await picture(page, "9-runs");
   await page.getByRole("tab", { name: "Health" }).click();
   await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2);
@@ -163,7 +168,14 @@ test("the report tells the story, on a page and on paper", async () => {
   };
   const html = await written("html");
   for (const told of ["Fail over", "Rejoin as standby", "pg_ctl promote"]) expect(html).toContain(told);
-  expect(pagesOf(await written("pdf"))).toBeGreaterThan(3);
+  expect([2, 3, 4]).toContain(pagesOf(await written("pdf")));
+  copyFileSync(join(directory, "demo.pdf"), test.info().outputPath("summary.pdf"));
+  rmSync(join(directory, "demo.pdf"));
+  await page.getByRole("button", { name: "Close" }).click();
+  await page.getByRole("button", { name: "Report" }).click();
+  await page.getByRole("menuitemcheckbox", { name: "PDF with commands and evidence" }).click();
+  await page.keyboard.press("Escape");
+  expect(pagesOf(await written("pdf"))).toBeGreaterThan(4);
   expect(await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().length)).toBe(1);
 });
 
@@ -178,7 +190,7 @@ test("the app's own program writes the report from a command, without a display"
     { env: { ...environment, EVENKEEL_SSH_CONFIG: lab.sshConfigPath } },
   );
   expect(stdout).toBe(`Written: ${path}\n`);
-  expect(pagesOf(readFileSync(path, "latin1"))).toBeGreaterThan(3);
+  expect([2, 3, 4]).toContain(pagesOf(readFileSync(path, "latin1")));
 });
 
 /** As the file itself counts them. */

@@ -33,6 +33,33 @@ describe("what helps against a finding", () => {
     expect(actsOf("redis-cluster", "majority-killed", choiceFor).join()).toMatch(/(?<!not )takeover/);
   });
 
+  it("concerns the finding's own subject", () => {
+    const assess = (engine: string, name: string) =>
+      engines.find(({ id }) => id === engine)!.open((opened) => assessCase(opened, name));
+    const shards = assess("redis-cluster", "majority-killed");
+    const lost = shards.findings.filter(({ code }) => code === "redis-cluster/ShardWithoutMaster");
+    const targetsOf = (action: string) =>
+      lost.map((one) => actsFor(one, [one], shards.recoveries).find((act) => act.action === action)?.target);
+    expect(targetsOf("redis-cluster/start-node")).toEqual(["r1", "r2"]);
+    expect(targetsOf("redis-cluster/takeover")).toEqual(["r5", "r6"]);
+
+    const slots = assess("postgresql", "slot-left-over");
+    const left = slots.findings.find(({ code }) => code === "postgresql/SlotLeftOver")!;
+    const dropped = (targets: readonly string[]) =>
+      actsFor(
+        left,
+        [left],
+        [
+          {
+            ...slots.recoveries.find(({ action }) => action === "postgresql/drop-slot")!,
+            targets: targets.map((target) => ({ target, objections: [] })),
+          },
+        ],
+      ).map(({ target }) => target);
+    expect(dropped(["other", "left", "left (pg-3)"])).toEqual(["left (pg-3)"]);
+    expect(dropped(["other"])).toEqual([]);
+  });
+
   it("is nothing where the finding is a doubt", () => {
     for (const engine of engines)
       for (const name of ["one-node-silent", "garbled"]) {

@@ -34,6 +34,7 @@ describe("the status of a cluster", () => {
     ["hdfs/corrupt-block", "critical"],
     ["kafka/two-brokers-killed", "critical"],
     ["kafka/member-killed", "degraded"],
+    ["cassandra/node-killed", "degraded"],
     ["etcd/corrupt-alarm", "critical"],
     ["postgresql/two-primaries", "critical"],
     ["redis-cluster/shard-gone", "critical"],

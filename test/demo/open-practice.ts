@@ -61,6 +61,6 @@ async function leadTo(page: Page, password: string, action: string | null): Prom
   await page.getByRole("button", { name }).first().click();
   await page.locator("[role=tab][id$=recovery]").click();
   if (action === null) return;
-  await page.locator(`[data-action="${action}"] button`).first().click();
+  await page.locator(`[data-action="${action}"] button`).last().click();
   await page.locator(".approval").waitFor();
 }

@@ -10,7 +10,7 @@ import { catalogues } from "../../main/core/catalogue";
 import { postgresql } from "../../main/engine/postgresql";
 import { redisCluster } from "../../main/engine/redis-cluster";
 import { figuresAsCsv, reportAsCsv } from "../../main/report/as-csv";
-import { reportAsHtml } from "../../main/report/as-html";
+import { reportAsHtml, summaryAsHtml } from "../../main/report/as-html";
 import { reportAsJson } from "../../main/report/as-json";
 import { reportAsMarkdown } from "../../main/report/as-markdown";
 import { fleetAsHtml, fleetAsJson, fleetAsMarkdown } from "../../main/report/fleet";
@@ -327,4 +327,55 @@ it("advises no recovery while one is running, nor on old readings", () => {
   const advises = (given: Partial<ReportParts>): boolean =>
     reportAsMarkdown(reportOf("healthy", { assessment, ...given }), catalogues.en).includes("Possible now");
   expect([{}, { runs: [running] }, { generatedAt: 90_000 }].map(advises)).toEqual([true, false, false]);
+});
+
+/** A healthy cluster that is critical for 14 s, beginning 2 s after a run was approved. */
+function afterRun(run: Partial<RunRecord>, before: "ok" | "degraded" = "ok"): Report {
+  const span = (level: "ok" | "degraded" | "critical", fromMs: number, untilMs: number): Episode => ({
+    ...{ fromMs, untilMs, end: "over" },
+    told: { kind: "level", level },
+  });
+  const whole = { fromMs: 0, untilMs: 600_000 };
+  const episodes = [span(before, 0, 102_000), span("critical", 102_000, 116_000), span("ok", 116_000, 600_000)];
+  const switchover = { action: "postgresql/switchover", target: "p2", approvedAt: 100_000, endedAt: 118_000 };
+  return reportOf("healthy", {
+    past: { ...whole, watched: [whole], episodes, missingBeforeMs: null, problem: null },
+    runs: [{ ...runOf(null), ...switchover, state: "done", ...run }],
+  });
+}
+
+it("reports the write pause of a switchover as planned, and not as an incident", () => {
+  const report = afterRun({});
+  expect([report.period.incidents.length, report.period.planned?.length]).toEqual([0, 1]);
+  const text = reportAsMarkdown(report, catalogues.en);
+  expect(text).toContain("No incident was seen. Planned work interrupted service for 14 s.");
+  expect(text).toContain("for 14 s: Planned: Switch over to p2");
+  expect(text).not.toMatch(/No recovery was run|Time to recovery/);
+});
+
+it.each<[string, Partial<RunRecord>, ("ok" | "degraded")?]>([
+  ["a switchover that failed", { state: "failed" }],
+  ["an automatic run", { isAutomatic: true }],
+  ["a run that interrupts nothing", { action: "postgresql/drop-slot" }],
+  ["a failover of a degraded cluster", { action: "postgresql/failover" }, "degraded"],
+])("reports an outage during %s as an incident, with that run", (_name, run, before = "ok") => {
+  const { period } = afterRun(run, before);
+  expect([period.planned, period.between.runs]).toEqual([[], []]);
+  expect(period.incidents.map(({ runs }) => runs.length)).toEqual([1]);
+});
+
+it("summarizes with a timeline, the topology and bars, and without commands or raw responses", () => {
+  const html = summaryAsHtml(afterRun({}), catalogues.en);
+  expect(html.match(/<svg /g)).toHaveLength(3);
+  for (const part of ["Topology", "replicates from r1", "Balanced.", "Consistent."]) expect(html).toContain(part);
+  expect(html).not.toMatch(/<pre>|NaN/);
+});
+
+it("states balance and consistency in every format, and neither is green on stale readings", () => {
+  const uneven = reportOf("healthy-unbalanced");
+  expect(uneven.status).toEqual({ health: "ok", balance: "degraded", consistency: "ok" });
+  expect(reportAsMarkdown(uneven, catalogues.en)).toContain("out of balance");
+  const stale = reportOf("healthy", { generatedAt: 60_000 });
+  expect(stale.status).toEqual({ health: "unknown", balance: "unknown", consistency: "unknown" });
+  expect(summaryAsHtml(stale, catalogues.en)).not.toMatch(/Balanced|Consistent\./);
 });

@@ -69,6 +69,8 @@ test("a DataNode is emptied", async () => {
   const { page } = launched;
   await page.getByRole("tab", { name: "Recoveries" }).click();
   await picture(page, "hadoop-6-offers");
+  await page.locator('[data-action="hdfs/empty-datanode"] input:visible').fill("n3");
+  await page.getByRole("option", { name: "n3:datanode" }).click();
   await recover(page, "Empty n3:datanode", "7-empty");
   await page.getByRole("tab", { name: "Health" }).click();
   await expect(page.getByRole("row", { name: /n3:datanode emptied/ })).toBeVisible();

@@ -19,7 +19,6 @@ export function DiskMap({ balance: { disks: servers = [], plan }, assessment }: 
         <h2>
           {word("ui/balance.by-disk")} <span className="dim count">{word("ui/balance.by-disk.note")}</span>
         </h2>
-        {plan !== null && <PlanButton wanted={plan} assessment={assessment} />}
       </div>
       <div className="disk-map" tabIndex={0} role="group" aria-label={word("ui/balance.by-disk")}>
         {servers.map(({ member, disks }) => (
@@ -50,6 +49,11 @@ export function DiskMap({ balance: { disks: servers = [], plan }, assessment }: 
           </div>
         ))}
       </div>
+      {plan !== null && (
+        <div style={{ padding: "0 14px 12px" }}>
+          <PlanButton wanted={plan} assessment={assessment} />
+        </div>
+      )}
     </section>
   );
 }

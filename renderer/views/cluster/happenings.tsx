@@ -5,7 +5,7 @@ import type { Happening, Takeover } from "../../../contract/story";
 import { useHappeningWords } from "../../i18n/happening-words";
 import { useWords } from "../../i18n/words";
 import { LevelSign } from "../../parts/level-sign";
-import { At } from "../../parts/time";
+import { At, useBriefAge } from "../../parts/time";
 import { Why } from "./why";
 
 const fewest = 6;
@@ -90,7 +90,9 @@ function Sign({ happening }: { readonly happening: Happening }): ReactElement {
 /** How long it was so; what nobody saw end is not said to be over. */
 function Course({ fromMs, untilMs, end, times }: Extract<Happening, { kind: "finding" }>): ReactElement {
   const { word, language } = useWords();
-  const length = formatUnit(Math.max(1_000, untilMs - fromMs), "duration", language);
+  // A finding that lasts has the same running age here as in the incident card.
+  const age = useBriefAge(fromMs);
+  const length = end === "lasts" ? age : formatUnit(Math.max(1_000, untilMs - fromMs), "duration", language);
   return (
     <span className="dim">
       {word(`ui/happened.${end}`, { length })}

@@ -4,6 +4,7 @@ import { saidOf } from "../../../contract/findings";
 import { environments, type Environment } from "../../../contract/inventory";
 import { ageStatus, unknownStatus } from "../../../contract/status";
 import { useWords } from "../../i18n/words";
+import { AutomaticTag } from "../../parts/automatic-tag";
 import { useClock, useThen } from "../../parts/clock";
 import { DayStrip } from "../../parts/day-strip";
 import { LevelSign, useIsStale, useLevelNow } from "../../parts/level-sign";
@@ -137,6 +138,7 @@ const FleetRow = memo(function FleetRow({
             {word("ui/environment-short.production")}
           </span>
         )}
+        {then.atMs === undefined && <AutomaticTag clusterId={clusterId} isShort />}
         <MutedSign mute={cluster.mute} />
         <span className="dim small cut gives-way">{engine}</span>
       </span>

@@ -4,6 +4,7 @@ import type { ClusterSummary } from "../../../contract/assessment";
 import { saidOf } from "../../../contract/findings";
 import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
+import { AutomaticTag } from "../../parts/automatic-tag";
 import { useThen } from "../../parts/clock";
 import { LevelSign, useIsStale } from "../../parts/level-sign";
 import { Muted } from "../../parts/mute-menu";
@@ -28,7 +29,8 @@ export const IncidentCard = memo(function IncidentCard({
       <LevelSign level="critical" size={22} />
       <div>
         <h2>
-          {cluster.name} <EnvironmentTag environment={cluster.environment} />
+          {cluster.name} <EnvironmentTag environment={cluster.environment} />{" "}
+          {then.atMs === undefined && <AutomaticTag clusterId={clusterId} />}
         </h2>
         <Muted mute={cluster.mute} />
         {worstFinding !== null && (

@@ -1,13 +1,14 @@
 import { type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/assessment";
+import { formatUnit } from "../../../contract/format";
 import { useWords } from "../../i18n/words";
 import { LevelSign } from "../../parts/level-sign";
 import { At } from "../../parts/time";
-import { briefAge } from "../../parts/time-model";
 import { useAllDays, useDaysOf } from "../../state/days";
 import { useLookedAt } from "../../state/looked";
 import { go, lookAt } from "../../state/store";
 import { troublesSince } from "./troubles-model";
+import { useExactDays } from "./use-exact-days";
 
 const most = 8;
 
@@ -17,8 +18,16 @@ export function SinceLooked({ fleet }: { readonly fleet: readonly ClusterSummary
   const days = useAllDays();
   const lookedAt = useLookedAt(({ atMs }) => atMs);
   useDaysOf(fleet.map(({ clusterId }) => clusterId));
+  const rounded = lookedAt === null ? [] : troublesSince(fleet, days, lookedAt).slice(0, most);
+  const exact = useExactDays(
+    rounded.map(({ cluster }) => cluster.clusterId),
+    days,
+  );
   if (lookedAt === null) return null;
-  const troubles = troublesSince(fleet, days, lookedAt);
+  // A critical finding is unknown until a second poll confirms it. That moment is no event of its own.
+  const troubles = troublesSince(fleet, { ...days, ...exact }, lookedAt).filter(
+    ({ span, end }) => span.level !== "unknown" || end !== "changed" || span.untilMs - span.fromMs >= 10_000,
+  );
   const isRead = fleet.every(({ clusterId }) => clusterId in days);
   return (
     <section className="card pad">
@@ -56,7 +65,7 @@ export function SinceLooked({ fleet }: { readonly fleet: readonly ClusterSummary
               </button>{" "}
               {word(`ui/since-looked.${end}`, {
                 level: `ui/level.${span.level}`,
-                age: briefAge(span.untilMs - span.fromMs, language),
+                age: formatUnit(Math.max(1_000, span.untilMs - span.fromMs), "duration", language),
               })}
             </span>
           </li>

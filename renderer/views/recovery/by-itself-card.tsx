@@ -1,7 +1,7 @@
-import { SegmentedControl } from "@mantine/core";
+import { Button, Modal, SegmentedControl } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/assessment";
-import { automaticKinds, automaticModes, type Automatic } from "../../../contract/automatic";
+import { automaticKinds, automaticModes, type Automatic, type AutomaticKind } from "../../../contract/automatic";
 import { request } from "../../api";
 import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
@@ -16,6 +16,9 @@ export function ByItselfCard({ assessment }: { readonly assessment: Assessment }
   const isOff = useStore(({ preferences }) => preferences.readOnly || preferences.automaticOff === true);
   const upcoming = useStore((state) => state.upcoming[clusterId]);
   const [known, setKnown] = useState<Automatic | null>(null);
+  const [isConfirming, setConfirming] = useState(false);
+  const allow = (kind: AutomaticKind, mode: (typeof automaticModes)[number] | null): void =>
+    void ask(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setKnown(now));
   // What is about to be done and what was stand in one answer.
   useEffect(() => void ask(request("automatic:read", { clusterId })).then(setKnown), [clusterId, upcoming]);
   const kinds = automaticKinds.filter((kind) => recoveries.some(({ byItself }) => byItself?.kind === kind));
@@ -40,11 +43,33 @@ export function ByItselfCard({ assessment }: { readonly assessment: Assessment }
             data={["off", ...automaticModes].map((value) => ({ value, label: word(`ui/by-itself.mode-${value}`) }))}
             onChange={(value) => {
               const mode = automaticModes.find((one) => one === value) ?? null;
-              void ask(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setKnown(now));
+              if (kind === "fail-over" && mode === "on") setConfirming(true);
+              else allow(kind, mode);
             }}
           />
         </div>
       ))}
+      <Modal
+        opened={isConfirming}
+        onClose={() => setConfirming(false)}
+        title={word("ui/auto-failover.confirm", { name: assessment.name })}
+        closeButtonProps={{ "aria-label": word("ui/close") }}
+      >
+        <p>{word("ui/auto-failover.warning")}</p>
+        <div className="row right" style={{ marginTop: 16 }}>
+          <Button variant="default" data-autofocus onClick={() => setConfirming(false)}>
+            {word("ui/cancel")}
+          </Button>
+          <Button
+            onClick={() => {
+              setConfirming(false);
+              allow("fail-over", "on");
+            }}
+          >
+            {word("ui/auto-failover.turn-on")}
+          </Button>
+        </div>
+      </Modal>
       {known.records.length > 0 && (
         <ul className="events named" style={{ marginTop: 8 }}>
           {known.records.map(({ at, action, target, what, reason }) => (

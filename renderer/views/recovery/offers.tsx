@@ -1,10 +1,14 @@
-import { Button } from "@mantine/core";
-import type { ReactElement } from "react";
+import { useMemo, type ReactElement } from "react";
+import { actsFor } from "../../../contract/acts";
 import type { Assessment } from "../../../contract/assessment";
+import { worstFirst } from "../../../contract/findings";
 import type { RecoveryOffer, Risk } from "../../../contract/recovery";
 import type { Wanted } from "../../state/place";
-import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
+import { TargetPicker } from "../../parts/target-picker";
+
+const maxFindings = 20;
+const maxBlockers = 8;
 
 interface OffersProps {
   readonly assessment: Assessment;
@@ -16,9 +20,9 @@ interface OffersProps {
 export function Offers({ assessment, isBlocked, draw }: OffersProps): ReactElement {
   const { word } = useWords();
   const { recoveries, findings } = assessment;
-  const certain = new Set(findings.filter(({ level }) => level !== "unknown").map(({ code }) => code));
+  const suggested = useMemo(() => suggestTargets(findings, recoveries), [findings, recoveries]);
   const possible = recoveries.filter(isPossible);
-  const helping = possible.filter(({ answers }) => answers.some((code) => certain.has(code)));
+  const helping = possible.filter(({ action }) => suggested.has(action));
   const groups = [
     { code: "ui/offer.helps", offers: helping },
     { code: "ui/offer.other", offers: possible.filter((one) => !helping.includes(one)) },
@@ -32,7 +36,13 @@ export function Offers({ assessment, isBlocked, draw }: OffersProps): ReactEleme
           <h2 style={{ padding: "10px 14px 4px" }}>{word(code)}</h2>
           <div className="acts">
             {offers.map((offer) => (
-              <Offer key={offer.action} offer={offer} isBlocked={isBlocked} draw={draw} />
+              <Offer
+                key={offer.action}
+                offer={offer}
+                suggested={suggested.get(offer.action)}
+                isBlocked={isBlocked}
+                draw={draw}
+              />
             ))}
           </div>
         </section>
@@ -51,44 +61,59 @@ function isPossible({ objections, targets }: RecoveryOffer): boolean {
   return objections.length === 0 && targets.some((target) => target.objections.length === 0);
 }
 
-interface OfferProps extends Pick<OffersProps, "isBlocked" | "draw"> {
-  readonly offer: RecoveryOffer;
+/** By recovery, the target that helps against the worst finding it can resolve now. */
+function suggestTargets(
+  findings: Assessment["findings"],
+  recoveries: Assessment["recoveries"],
+): ReadonlyMap<string, string> {
+  const suggested = new Map<string, string>();
+  for (const finding of worstFirst(findings).slice(0, maxFindings))
+    for (const { action, target, objections } of actsFor(finding, findings, recoveries))
+      if (target !== null && objections.length === 0 && !suggested.has(action)) suggested.set(action, target);
+  return suggested;
 }
 
-function Offer({ offer, isBlocked, draw }: OfferProps): ReactElement {
-  const { word, said } = useWords();
-  const { title } = useActWords();
-  const { action } = offer;
-  const open = offer.targets.filter(({ objections }) => objections.length === 0);
-  const barred = offer.targets.filter(({ objections }) => objections.length > 0);
+interface OfferProps extends Pick<OffersProps, "isBlocked" | "draw"> {
+  readonly offer: RecoveryOffer;
+  readonly suggested: string | undefined;
+}
+
+function Offer({ offer, suggested, isBlocked, draw }: OfferProps): ReactElement {
+  const { word } = useWords();
+  const { action, targets } = offer;
+  const blocked = targets.filter(({ objections }) => objections.length > 0);
+  const first = targets.find(({ objections }) => objections.length === 0)?.target ?? "";
   return (
     <div data-action={action}>
       <span className="strong">{word(action)}</span>
-      <span className="small">
+      <div className="small">
         <RiskText risk={offer.risk} />
-        {barred.map(({ target, objections }) => (
-          <span key={target} className="dim" style={{ display: "block" }}>
-            {target}
-            {word("ui/colon")}
-            {objections.map(said).join(" ")}
-          </span>
-        ))}
-      </span>
-      <span className="row wraps right">
-        {open.map(({ target }) => (
-          <Button
-            key={target}
-            variant="default"
-            size="compact-sm"
-            disabled={isBlocked}
-            aria-label={title({ action, target })}
-            onClick={() => draw({ action, target })}
-          >
-            {target}…
-          </Button>
-        ))}
-      </span>
+        {blocked.length > 0 && (
+          <details className="dim">
+            <summary>{word("ui/targets-blocked", { count: blocked.length })}</summary>
+            <Blockers targets={blocked} />
+          </details>
+        )}
+      </div>
+      <TargetPicker offer={offer} suggested={suggested ?? first} isBlocked={isBlocked} plan={draw} />
     </div>
+  );
+}
+
+function Blockers({ targets }: Pick<RecoveryOffer, "targets">): ReactElement {
+  const { word, said } = useWords();
+  return (
+    <>
+      {targets.slice(0, maxBlockers).map(({ target, objections }) => {
+        const text = objections.map(said).join(" ");
+        return (
+          <span key={target} style={{ display: "block" }}>
+            {text.startsWith(`${target} `) ? text : target + word("ui/colon") + text}
+          </span>
+        );
+      })}
+      {targets.length > maxBlockers && word("ui/and-more", { count: targets.length - maxBlockers })}
+    </>
   );
 }
 
@@ -113,14 +138,7 @@ function Reasons({ offers }: { readonly offers: readonly RecoveryOffer[] }): Rea
           </span>
           <span>
             {objections.map(said).join(" ")}
-            {objections.length === 0 &&
-              targets.map((one) => (
-                <span key={one.target} style={{ display: "block" }}>
-                  {one.target}
-                  {word("ui/colon")}
-                  {one.objections.map(said).join(" ")}
-                </span>
-              ))}
+            {objections.length === 0 && <Blockers targets={targets} />}
           </span>
         </li>
       ))}

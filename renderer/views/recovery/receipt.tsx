@@ -16,6 +16,7 @@ import { formatUnit } from "../../../contract/format";
 import type { Past, Stretch } from "../../../contract/past";
 import type { RunRecord, RunStep } from "../../../contract/recovery";
 import { happeningsOf } from "../../../contract/story";
+import { request } from "../../api";
 import { useActWords } from "../../i18n/act-words";
 import { useHappeningWords } from "../../i18n/happening-words";
 import { useWords } from "../../i18n/words";
@@ -23,9 +24,10 @@ import { useClock } from "../../parts/clock";
 import { LevelSign } from "../../parts/level-sign";
 import { clockTime } from "../../parts/time-model";
 import { usePast } from "../../parts/use-past";
-import { go, saveReport } from "../../state/store";
+import type { Wanted } from "../../state/place";
+import { ask, go, keepRun, saveReport } from "../../state/store";
 import { useLastLag } from "./last-lag";
-import { outageAt } from "./outage-model";
+import { findOutage } from "./outage-model";
 import { RunSteps } from "./run-steps";
 
 const hourMs = 3_600_000;
@@ -96,7 +98,11 @@ export function Receipt({ run, assessment }: ReceiptProps): ReactElement {
             <RunSteps steps={run.steps} nodes={assessment.nodes} />
           </details>
         </section>
-        <LeftToDo assessment={assessment} isReadSince={assessment.takenAt >= (run.steps.at(-1)?.startedAt ?? 0)} />
+        <LeftToDo
+          run={run}
+          assessment={assessment}
+          isReadSince={assessment.takenAt >= (run.steps.at(-1)?.startedAt ?? 0)}
+        />
       </div>
     </>
   );
@@ -112,11 +118,12 @@ function useStory(
   // The last hour is asked for again sooner than the day.
   const isRecent = useClock((now) => now - run.approvedAt < hourMs / 2);
   const past = usePast(clusterId, isRecent ? hourMs : dayMs);
-  const outage = past === null ? null : outageAt(past, run.approvedAt);
+  const outage = past === null ? null : findOutage(past, run);
   const cause = useCause(past, outage);
-  const length = outage === null ? null : formatUnit(outage.criticalMs, "duration", language);
+  const length = outage === null ? null : formatUnit(Math.max(1_000, outage.criticalMs), "duration", language);
+  const unplanned = outage?.end === "over" ? "ui/critical-for" : "ui/critical-at-least";
   const lines: readonly (StoryLine | null)[] = [
-    outage === null
+    outage === null || outage.isPlanned
       ? null
       : {
           atMs: outage.fromMs,
@@ -126,7 +133,7 @@ function useStory(
     {
       atMs: run.approvedAt,
       sign: <IconUser size={16} aria-hidden />,
-      text: `${word("ui/story-approved", { operator: run.operator, act: title(run) })}${
+      text: `${word(run.isAutomatic === true ? "ui/story-automatic" : "ui/story-approved", { operator: run.operator, act: title(run) })}${
         run.reason === "" ? "" : `${word("ui/comma")}${run.reason}`
       }`,
     },
@@ -153,9 +160,8 @@ function useStory(
         },
   ];
   return {
-    downFor:
-      length === null ? null : word(outage?.end === "over" ? "ui/critical-for" : "ui/critical-at-least", { length }),
-    lines: lines.filter((one) => one !== null),
+    downFor: length === null ? null : word(outage?.isPlanned === true ? "ui/planned-for" : unplanned, { length }),
+    lines: lines.filter((one) => one !== null).sort((one, other) => one.atMs - other.atMs),
   };
 }
 
@@ -196,9 +202,11 @@ function Copy({ text }: { readonly text: string }): ReactElement {
 
 /** What is still found of the cluster: the recovery brought it back, not always whole. */
 function LeftToDo({
+  run,
   assessment,
   isReadSince,
 }: {
+  readonly run: RunRecord;
   readonly assessment: Assessment;
   readonly isReadSince: boolean;
 }): ReactElement {
@@ -207,6 +215,16 @@ function LeftToDo({
   const { clusterId, findings, recoveries } = assessment;
   // What was read before the last step names the very thing that the run has mended.
   const left = isReadSince ? worstFirst(findings) : [];
+  // The next run waits for this one to be acknowledged. Choosing the next step on its receipt does that.
+  const planNext = async (wanted: Wanted): Promise<void> => {
+    if (run.needsAcknowledgement) {
+      const note = word("ui/acknowledged-by-next", { act: title(wanted) });
+      const acknowledged = await ask(request("recovery:acknowledge", { runId: run.runId, note }));
+      if (acknowledged === null) return;
+      keepRun(acknowledged);
+    }
+    go({ kind: "cluster", clusterId, page: "recovery", wanted });
+  };
   return (
     <section className="card pad">
       <h2>{word("ui/left-to-do")}</h2>
@@ -226,7 +244,7 @@ function LeftToDo({
                     size="compact-sm"
                     display="block"
                     mt={4}
-                    onClick={() => go({ kind: "cluster", clusterId, page: "recovery", wanted })}
+                    onClick={() => void planNext(wanted)}
                   >
                     {title(wanted)}…
                   </Button>

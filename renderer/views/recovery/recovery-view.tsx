@@ -18,7 +18,7 @@ import { ByItselfCard } from "./by-itself-card";
 import { Offers } from "./offers";
 import { PlanView } from "./plan-view";
 import { Practise } from "./practise";
-import type { PlanAfter } from "./run-asks";
+import { AcknowledgeFirst, type PlanAfter } from "./run-asks";
 import { RunView } from "./run-view";
 
 interface RecoveryViewProps {
@@ -56,16 +56,19 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
 
   if (plan !== null)
     return (
-      <PlanView
-        key={plan.planId}
-        plan={plan}
-        assessment={assessment}
-        obstacle={refusal[0] ?? obstacle}
-        close={() => setPlan(null)}
-        draw={(command) =>
-          void draw(request("recovery:plan", { clusterId, action: plan.action, target: plan.target, command }))
-        }
-      />
+      <>
+        {plan.undoes === null && own[0]?.needsAcknowledgement === true && <AcknowledgeFirst run={own[0]} />}
+        <PlanView
+          key={plan.planId}
+          plan={plan}
+          assessment={assessment}
+          obstacle={refusal[0] ?? obstacle}
+          close={() => setPlan(null)}
+          draw={(command) =>
+            void draw(request("recovery:plan", { clusterId, action: plan.action, target: plan.target, command }))
+          }
+        />
+      </>
     );
   // What is under way, or waits for a word, comes before what else could be done.
   const [newest, ...older] = own;

@@ -3,6 +3,7 @@ import { useState, type ReactElement } from "react";
 import type { RunRecord } from "../../../contract/recovery";
 import { turnsLeftBy } from "../../../contract/turns";
 import { request } from "../../api";
+import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
 import { ask, keepRun } from "../../state/store";
 
@@ -85,6 +86,22 @@ function GoOn({ run, planAfter }: RunAsksProps): ReactElement | null {
 interface AcknowledgeProps {
   readonly run: RunRecord;
   readonly put: (reply: ReturnType<typeof request<"recovery:stop">>) => Promise<void>;
+}
+
+/** Shown above a new plan: the runner would refuse it while a recent run is not acknowledged. */
+export function AcknowledgeFirst({ run }: { readonly run: RunRecord }): ReactElement {
+  const { word } = useWords();
+  const { title } = useActWords();
+  const put: AcknowledgeProps["put"] = async (reply) => {
+    const next = await ask(reply);
+    if (next !== null) keepRun(next);
+  };
+  return (
+    <section className="card pad stack tight">
+      <p className="strong">{word("ui/acknowledge-first", { act: title(run), state: `ui/run.${run.state}` })}</p>
+      <Acknowledge run={run} put={put} />
+    </section>
+  );
 }
 
 /** Filled in already: who has something to add writes it, nobody is made to. */

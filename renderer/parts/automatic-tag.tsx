@@ -1,0 +1,19 @@
+import type { ReactElement } from "react";
+import { useWords } from "../i18n/words";
+import { useStore } from "../state/store";
+
+/** Shows that recoveries may start on a cluster without an operator. Read-only mode and the global switch hide it, because nothing starts then. */
+export function AutomaticTag(props: { readonly clusterId: string; readonly isShort?: boolean }): ReactElement | null {
+  const { word } = useWords();
+  const code = useStore(({ fleet, preferences }) => {
+    const allowed = fleet?.get(props.clusterId)?.automatic ?? {};
+    if (preferences.readOnly || preferences.automaticOff === true) return null;
+    if (allowed["fail-over"] === "on") return "ui/auto-failover.on";
+    return Object.values(allowed).includes("on") ? "ui/auto-recovery.on" : null;
+  });
+  return code === null ? null : (
+    <span className="tag automatic" title={word(code)}>
+      {word(props.isShort === true ? "ui/auto-short" : code)}
+    </span>
+  );
+}

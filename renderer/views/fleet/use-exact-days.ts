@@ -1,0 +1,32 @@
+import { useEffect, useState } from "react";
+import { request } from "../../api";
+import type { Day } from "../../state/days";
+
+/**
+ * The days of some clusters with the event history's own times, as the report and the receipt use them. The metric history rounds
+ * to minutes. A cluster is absent until it is read, or if its events cannot be read; `days` arriving again refreshes them.
+ */
+export function useExactDays(
+  clusterIds: readonly string[],
+  days: Readonly<Record<string, Day>>,
+): Readonly<Record<string, Day>> {
+  const [exact, setExact] = useState<Readonly<Record<string, Day>>>({});
+  const wanted = [...new Set(clusterIds)].sort().join("\n");
+  useEffect(() => {
+    let isGone = false;
+    const read = async (clusterId: string): Promise<readonly (readonly [string, Day])[]> => {
+      const whole = days[clusterId]?.whole;
+      const reply = whole === undefined ? null : await request("past:read", { clusterId, ...whole });
+      if (whole === undefined || reply?.ok !== true || reply.value.problem !== null) return [];
+      const spans = reply.value.episodes.flatMap(({ told, fromMs, untilMs }) =>
+        told.kind === "level" ? [{ level: told.level, fromMs, untilMs }] : [],
+      );
+      return spans.length === 0 ? [] : [[clusterId, { whole, spans }]];
+    };
+    void Promise.all(wanted.split("\n").map(read)).then((all) => isGone || setExact(Object.fromEntries(all.flat())));
+    return () => {
+      isGone = true;
+    };
+  }, [wanted, days]);
+  return exact;
+}
