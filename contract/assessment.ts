@@ -54,6 +54,21 @@ export const clusterSummarySchema = z.object({
   reachableNodeCount: z.number().nullable(),
   /** Its hosts, by name. */
   nodes: z.array(z.string()),
+  /** Each host with the roles of this cluster's servers on it; absent before the first reading. A value that was not read is null. */
+  hosts: z
+    .array(
+      z.object({
+        node: z.string(),
+        /** Of the host and those servers. */
+        level: levelSchema,
+        roles: z.array(z.string()),
+        cpu: z.number().nullable(),
+        memory: z.number().nullable(),
+        disk: z.number().nullable(),
+        load: z.number().nullable(),
+      }),
+    )
+    .optional(),
   level: levelSchema,
   /** Health, balance and consistency when the cluster was read; absent before that. */
   status: statusSchema.optional(),

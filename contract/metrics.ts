@@ -52,11 +52,12 @@ export function listClusterMetrics({ consistency }: Pick<Assessment, "consistenc
     table.columns.flatMap(({ name, unit }, at): readonly Metric[] => {
       if (!storedColumns.has(name) && !storedColumns.has(`${table.name} ${name}`)) return [];
       const id = `row/${name}`;
+      const labels = name === "postgresql/column.retainedBytes" ? ["report/metric.slot-wal"] : [table.name, name];
       const lines = table.rows.slice(0, maxStoredRows).flatMap(({ subject, cells }) => {
         const figure = cells[at];
         return figure === undefined ? [] : [{ subject, series: `${id}/${subject}`, figure }];
       });
-      return lines.length === 0 ? [] : [{ id, labels: [table.name, name], group: "cluster", unit, lines, limit: null }];
+      return lines.length === 0 ? [] : [{ id, labels, group: "cluster", unit, lines, limit: null }];
     }),
   );
   return [...states, ...columns];
@@ -84,6 +85,13 @@ const limitNames: Readonly<Record<string, string>> = {
   usedMemory: "memoryLimit",
   clients: "clientLimit",
   openFiles: "maxFiles",
+};
+
+/** A column heading such as "Behind" is clear beside its server, but not as the title of a chart. */
+const lagLabels: Readonly<Record<string, string>> = {
+  lag: "report/metric.lag",
+  lagBytes: "report/metric.lag",
+  lagTime: "report/metric.lag-time",
 };
 
 /** A missing figure has no unit. These are needed most while their server is down, so their units are given here. */
@@ -120,7 +128,7 @@ function collectMetrics(
     return [
       {
         id: `${kind}/${name}`,
-        labels: [name],
+        labels: [lagLabels[short] ?? name],
         group: kind === "member" ? "servers" : "hosts",
         unit,
         lines: all.map(({ subject, figure }) => ({

@@ -52,7 +52,7 @@ const dataFindings = new RegExp(
     "Blocks(?:Missing|Corrupt|UnderReplicated)|Corrupt|Checksum|Digest|KeysDiffer|RevisionsDiffer|RowsRefused|SlotsUnowned|SlotOpen",
     "Partitions(?:Offline|ReadOnly|LackReplicas|AtMinimum|NotTold)|Shard(?:NotServed|Without)|LogDirectoryFailed|VolumeFailed",
     // Replication that lags or has stopped.
-    "Lagging|(?:Replay|Server|Member|Apply|Standby|Timeline|Controllers)Behind|ReplayPaused|NotStreaming|NotSynced|Unfed",
+    "Lagging|(?:Replay|Server|Member|Apply|Standby|Timeline|Controllers)Behind|ReplayPaused|StandbySilent|NotStreaming|NotSynced|Unfed",
     "Replica(?:LinkDown|Astray|Copying)|LastReplicas|LastCopies|Synchronous|SlotLost|Journal(?:NodesSkipped|Empty|QuorumLost)",
     "RepairOverdue|HintsOld|TransactionHangs|PreparedTransactionOld|CutOff",
     // Members that follow different leaders or histories.

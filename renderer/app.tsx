@@ -16,6 +16,7 @@ import { AddedClusterNotices } from "./views/found-clusters-preflight";
 const ClusterView = lazy(() => import("./views/cluster-view").then((file) => ({ default: file.ClusterView })));
 const FleetThen = lazy(() => import("./views/then/fleet-then").then((file) => ({ default: file.FleetThen })));
 const HostView = lazy(() => import("./views/host-view").then((file) => ({ default: file.HostView })));
+const HostsView = lazy(() => import("./views/hosts/hosts-view").then((file) => ({ default: file.HostsView })));
 const SettingsView = lazy(() => import("./views/settings-view").then((file) => ({ default: file.SettingsView })));
 
 export function App(): ReactElement {
@@ -123,6 +124,8 @@ const Shown = memo(function Shown({ place }: { readonly place: Place }): ReactEl
       return place.atMs === undefined ? <FleetView /> : <FleetThen atMs={place.atMs} />;
     case "settings":
       return <SettingsView />;
+    case "hosts":
+      return <HostsView />;
     case "host":
       return <HostView key={place.node} node={place.node} />;
     case "cluster":

@@ -1,4 +1,4 @@
-import { IconLayoutList, IconSearch, IconSettings } from "@tabler/icons-react";
+import { IconLayoutList, IconSearch, IconServer2, IconSettings } from "@tabler/icons-react";
 import { memo, useMemo, type ReactElement } from "react";
 import type { ClusterSummary } from "../contract/assessment";
 import { openFinder } from "./finding/keys";
@@ -35,6 +35,15 @@ export function SideBar(): ReactElement {
       >
         <IconLayoutList size={16} aria-hidden />
         {word("ui/fleet")}
+      </button>
+      <button
+        type="button"
+        className="to"
+        aria-current={place.kind === "hosts" ? "page" : undefined}
+        onClick={() => go({ kind: "hosts" })}
+      >
+        <IconServer2 size={16} aria-hidden />
+        {word("ui/hosts")}
       </button>
       <div className="side-list">
         {groups.map(({ environment, clusters }) => (

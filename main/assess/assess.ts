@@ -21,6 +21,7 @@ import { putAside, type InMaintenance } from "./maintenance";
 import { fillingRules, type PastDays } from "./filling-up";
 import { odditiesOf, oddRules, type Before } from "./odd-figures";
 import { readinessRules } from "./readiness";
+import { findThroughputDrops, throughputRules } from "./throughput-drops";
 
 export interface AssessParts<
   F extends SettingFields,
@@ -73,6 +74,8 @@ export function assess<F extends SettingFields, P extends Probes, S, HF extends 
   ];
   const unwell = ailing(sure, nodeOf);
   const odd = past === undefined ? [] : sight(oddRules, odditiesOf(figures, past, unwell));
+  // A known problem explains a drop in traffic.
+  const drops = past === undefined || unwell.size > 0 ? [] : sight(throughputRules, findThroughputDrops(figures, past));
   const ifGone = [...engine.ifGone(snapshot, new Set())];
   const days = past?.days.get(seriesId({ kind: "no-successor" })) ?? [];
   const unready =
@@ -80,6 +83,7 @@ export function assess<F extends SettingFields, P extends Probes, S, HF extends 
   const found = explain([...engine.health, ...host.health, ...oddRules] as readonly HealthRule<unknown>[], [
     ...sure,
     ...odd,
+    ...drops,
     ...unready,
   ])
     .map((finding) => ({ ...finding, firstSeenAt: earlier(parts.previous, finding)?.firstSeenAt ?? takenAt }))

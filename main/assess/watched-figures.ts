@@ -35,6 +35,11 @@ export function watchedFigures(shown: ShownFigures): readonly Marked[] {
   return markedFigures(shown, ({ notableRise }) => notableRise !== undefined);
 }
 
+/** Each server's rate of work, for which less is worse. */
+export function listThroughput({ members }: ShownFigures): readonly Marked[] {
+  return markedFigures({ members, nodes: [] }, ({ name }) => /\/figure\.(?:commandRate|requests|messages)$/.test(name));
+}
+
 export function markedFigures(
   { members, nodes }: ShownFigures,
   isMarked: (figure: NamedFigure) => boolean,
@@ -73,6 +78,8 @@ interface Seen {
 export type LastReadings = ReadonlyMap<string, readonly Seen[]>;
 
 export const readingsCompared = 5;
+/** The current minute and the five before it. */
+export const minutesCompared = 6;
 /** Two readings further apart have a time between them in which nobody looked, as when the desktop slept. A large fleet is read minutes apart. */
 const longestGapMs = 600_000;
 
@@ -87,6 +94,17 @@ export function withReadings(before: LastReadings, now: Figures): LastReadings {
     const sinceMs = atMs - (earlier.at(-1)?.takenAt ?? -Infinity);
     const goesOn = sinceMs > 0 && sinceMs <= longestGapMs ? earlier.slice(1 - readingsCompared) : [];
     last.set(series, sinceMs === 0 ? earlier : [...goesOn, { takenAt: atMs, value: figure.value }]);
+  }
+  // A drop must last for minutes, so of throughput the highest reading of each minute is kept.
+  for (const { series, figure } of listThroughput(now)) {
+    if (figure.state !== "known" || typeof figure.value !== "number") continue;
+    const minuteMs = Math.floor((takenAt.get(figure.evidence) ?? NaN) / 60_000) * 60_000;
+    const earlier = before.get(series) ?? [];
+    const newest = earlier.at(-1);
+    const sinceMs = minuteMs - (newest?.takenAt ?? -Infinity);
+    const kept = sinceMs === 0 ? earlier.slice(0, -1) : sinceMs > 0 && sinceMs <= longestGapMs ? earlier : [];
+    const value = sinceMs === 0 ? Math.max(figure.value, newest?.value ?? 0) : figure.value;
+    last.set(series, [...kept, { takenAt: minuteMs, value }].slice(-minutesCompared));
   }
   return last;
 }

@@ -1,7 +1,9 @@
 import { actsFor } from "../../contract/acts";
 import type { Assessment, ClusterSummary } from "../../contract/assessment";
+import { readNumber } from "../../contract/balance-limits";
 import { chainUnder, worstFirst } from "../../contract/findings";
 import type { Cluster } from "../../contract/inventory";
+import { levelOf } from "../../contract/level";
 import type { Mute } from "../../contract/mutes";
 import { irreplaceable } from "../../contract/tolerance";
 import { assessStatus } from "../../contract/verdicts";
@@ -44,7 +46,7 @@ export function summaryOf(
     reachableNodeCount:
       assessment?.nodes.filter(({ reachability }) => reachability.state === "reachable").length ?? null,
     level: assessment?.level ?? "unknown",
-    ...(assessment !== null && { status: assessStatus(assessment) }),
+    ...(assessment !== null && { status: assessStatus(assessment), hosts: summarizeHosts(assessment) }),
     unknowns: assessment?.unknowns ?? 0,
     worstFinding: worst,
     consequences: worst === null ? [] : chainUnder(worst, findings).slice(0, mostConsequences),
@@ -61,4 +63,28 @@ export function summaryOf(
     openRunId,
     mute,
   };
+}
+
+function summarizeHosts({ nodes, members }: Assessment): NonNullable<ClusterSummary["hosts"]> {
+  return nodes.map(({ node, level, reachability, figures }) => {
+    const own = members.filter((member) => member.node === node);
+    const read = (name: string): number | null => readNumber(figures.find((one) => one.name === name)?.figure);
+    return {
+      node,
+      level: levelOf([{ level }, ...own, { level: reachability.state === "reachable" ? "ok" : "unknown" }]),
+      roles: [...new Set(own.flatMap(nameRoles))],
+      cpu: read("linux/figure.cpu"),
+      memory: read("linux/figure.memoryUsed"),
+      disk: read("linux/figure.fullestDisk"),
+      load: read("linux/figure.load"),
+    };
+  });
+}
+
+/** The role of a Hadoop daemon is often just "running", so its service names it instead. */
+function nameRoles({ role, figures }: Assessment["members"][number]): readonly string[] {
+  const service = figures.find(({ name }) => name.endsWith("/figure.service"))?.figure;
+  return [service, role]
+    .flatMap((figure) => (figure?.state === "known" ? [String(figure.value)] : []))
+    .filter((name) => service === undefined || !name.endsWith("/role.running"));
 }

@@ -1,7 +1,7 @@
 import { fillingFigures, type PastDays } from "../assess/filling-up";
 import type { Before } from "../assess/odd-figures";
 import { usualAt } from "../assess/usual";
-import { watchedFigures, type ShownFigures } from "../assess/watched-figures";
+import { listThroughput, watchedFigures, type ShownFigures } from "../assess/watched-figures";
 import { seriesId, type HourRange } from "../../contract/history";
 import type { Clock } from "../clock";
 
@@ -26,7 +26,7 @@ export function keepPastFigures(
 ): (clusterId: string, shown: () => ShownFigures) => Promise<PastFigures> {
   const kept = new Map<string, { readonly readAt: number; readonly past: Promise<PastFigures> }>();
   const readAll = async (clusterId: string, shown: ShownFigures): Promise<PastFigures> => {
-    const watched = watchedFigures(shown).map(({ series }) => series);
+    const watched = [...watchedFigures(shown), ...listThroughput(shown)].map(({ series }) => series);
     const filling = [...fillingFigures(shown).map(({ series }) => series), seriesId({ kind: "no-successor" })];
     const [days, hours] = await Promise.all([history.days(clusterId, filling), history.hours(clusterId, watched)]);
     return { days, usual: new Map(watched.map((one) => [one, usualAt(hours.get(one) ?? [], clock.nowMs())])) };

@@ -1,6 +1,7 @@
 import { actsFor } from "../../contract/acts";
 import { worstFirst } from "../../contract/findings";
 import type { Report } from "../../contract/report";
+import { judgeBalance } from "../../contract/verdicts";
 import type { FrontWords } from "./front-words";
 
 export interface ToDo {
@@ -52,7 +53,13 @@ export function decisionsIn(words: FrontWords, { assessment, runs, isStale }: Re
         : tell("report/decide-act", { act: act({ action: possible.action, target: possible.target }) });
     return { what: finding(one), toDo };
   });
-  const all = [...open, ...found];
+  // An imbalance that is no finding still has a recovery to decide on.
+  const { headline, action } = judgeBalance(assessment);
+  const uneven =
+    isStale || open.length > 0 || action === null || "level" in headline
+      ? []
+      : [{ what: words.said(headline), toDo: tell("report/decide-act", { act: act(action) }) }];
+  const all = [...open, ...found, ...uneven];
   return all.length <= mostDecisions
     ? all
     : [...all.slice(0, mostDecisions), { what: "", toDo: tell("report/more", { count: all.length - mostDecisions }) }];

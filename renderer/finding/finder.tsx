@@ -181,6 +181,13 @@ function usePlaces(): readonly Hit[] {
     sign: <IconPower size={16} aria-hidden />,
     go: () => go({ kind: "host", node }),
   }));
+  const allHosts: Hit = {
+    id: "hosts",
+    label: word("ui/hosts.all"),
+    about: "",
+    sign: <IconServer2 size={16} aria-hidden />,
+    go: () => go({ kind: "hosts" }),
+  };
   const settings: Hit = {
     id: "settings",
     label: word("ui/settings"),
@@ -195,6 +202,7 @@ function usePlaces(): readonly Hit[] {
     ...hosts,
     ...stops,
     ...reports,
+    allHosts,
     settings,
   ];
 }

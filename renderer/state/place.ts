@@ -15,6 +15,7 @@ export type Place =
   /** With a moment: as it was known then, in place of now. */
   | { readonly kind: "fleet"; readonly atMs?: number }
   | { readonly kind: "settings" }
+  | { readonly kind: "hosts" }
   /** What would follow if this host were stopped. */
   | { readonly kind: "host"; readonly node: string }
   | {

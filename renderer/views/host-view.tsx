@@ -12,6 +12,7 @@ import { LevelSign } from "../parts/level-sign";
 import { ask, go, readCluster, useStore } from "../state/store";
 import { HostMaintenance } from "./host-maintenance";
 import { HostPlanView, type PlannedHost } from "./host-plan";
+import { HostCharts } from "./hosts/host-charts";
 import { RiskText } from "./recovery/offers";
 
 /** Before maintenance: what the stop of a host would mean for every cluster that has servers there, and what to do first. */
@@ -41,6 +42,7 @@ export function HostView({ node }: { readonly node: string }): ReactElement {
     <>
       {problem !== null && <Alert color="orange">{said(problem)}</Alert>}
       <IfItStops node={node} buttonOf={buttonOf} />
+      <HostCharts node={node} />
     </>
   );
 }

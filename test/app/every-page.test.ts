@@ -22,6 +22,7 @@ interface Shown {
 /** The states that a person may find a page in. */
 const states: readonly Shown[] = [
   { name: "the fleet", place: { kind: "fleet" } },
+  { name: "all hosts", place: { kind: "hosts" } },
   { name: "settings", place: { kind: "settings" } },
   { name: "the stop of a host", place: { kind: "host", node: "pg-1" } },
   { name: "the fleet of a past moment", place: { kind: "fleet", atMs: nowMs() - 120_000 } },

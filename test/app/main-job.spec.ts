@@ -173,7 +173,7 @@ test("the report tells the story, on a page and on paper", async () => {
   rmSync(join(directory, "demo.pdf"));
   await page.getByRole("button", { name: "Close" }).click();
   await page.getByRole("button", { name: "Report" }).click();
-  await page.getByRole("menuitemcheckbox", { name: "PDF with commands and evidence" }).click();
+  await page.getByRole("menuitem", { name: "PDF with commands and evidence" }).click();
   await page.keyboard.press("Escape");
   expect(pagesOf(await written("pdf"))).toBeGreaterThan(4);
   expect(await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().length)).toBe(1);

@@ -36,11 +36,19 @@ const tour: readonly Picture[] = (
     ["plan", { kind: "cluster", clusterId: down, page: "recovery", wanted: failover }, null],
     ["receipt", { kind: "cluster", clusterId: down, page: "recovery" }, "done"],
     ["look-back", { kind: "cluster", clusterId: down, page: "overview", atMs: nowMs() - 60_000 }, null],
+    ["balance", { kind: "cluster", clusterId: "hdfs/healthy-uneven", page: "balance" }, null],
+    ["consistency", { kind: "cluster", clusterId: "kafka/last-copy-killed", page: "consistency" }, null],
+    ["metrics", { kind: "cluster", clusterId: "kafka/consumer-lag", page: "metrics" }, null],
     ["logs", { kind: "cluster", clusterId: down, page: "logs" }, "done"],
   ] as const
 ).map(([name, place, run]) => ({
   name: `${tourPrefix}${name}`,
-  wish: { language: "en", colours: "light", clusterIds: fleetAround(down, false), run },
+  wish: {
+    language: "en",
+    colours: "light",
+    clusterIds: fleetAround("clusterId" in place ? place.clusterId : down, false),
+    run,
+  },
   place,
   width: 1280,
   height: 800,
@@ -81,6 +89,7 @@ const everyLook: readonly Picture[] = looks.flatMap((look) => {
     of("partly-read", partly, { kind: "cluster", clusterId: partly, page: "overview" }),
     of("host-lost", lost, { kind: "cluster", clusterId: lost, page: "overview" }),
     of("fleet-host-lost", lost, fleet),
+    of("hosts", down, { kind: "hosts" }),
     of("settings", down, { kind: "settings" }),
     ...["pg-1", "s1", "r1"].map((node) => of(`host-${node}`, well, { kind: "host", node })),
     of("finder", down, fleet, {

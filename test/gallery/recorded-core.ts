@@ -317,6 +317,8 @@ function fakeHistory(
         const value = atMs < beganAt ? (lagBefore[`${clusterId} ${one}`] ?? last) : last;
         if (value === null) return [];
         const mean = value * (1 + 0.2 * Math.sin((at + phase) / 17) + 0.05 * Math.sin(at / 2.3));
+        // Counts of partitions and blocks do not wobble.
+        if (one.startsWith("state/")) return [{ atMs, low: value, mean: value, high: value }];
         return [{ atMs, low: mean * 0.95, mean, high: mean * 1.05 }];
       });
       return { series: one, points };

@@ -38,6 +38,9 @@ const names: Readonly<Record<string, string>> = {
   "cassandra/healthy": "metrics",
   "hdfs/healthy": "archive",
   "yarn/healthy": "reports",
+  "hdfs/healthy-uneven": "warehouse",
+  "kafka/last-copy-killed": "clickstream",
+  "kafka/consumer-lag": "billing-events",
 };
 
 const environments = ["production", "production", "staging"] as const;

@@ -374,7 +374,7 @@ it("summarizes with a timeline, the topology and bars, and without commands or r
 it("states balance and consistency in every format, and neither is green on stale readings", () => {
   const uneven = reportOf("healthy-unbalanced");
   expect(uneven.status).toEqual({ health: "ok", balance: "degraded", consistency: "ok" });
-  expect(reportAsMarkdown(uneven, catalogues.en)).toContain("out of balance");
+  expect(reportAsMarkdown(uneven, catalogues.en)).toMatch(/To be decided\n\n- .*out of balance.* Possible now/);
   const stale = reportOf("healthy", { generatedAt: 60_000 });
   expect(stale.status).toEqual({ health: "unknown", balance: "unknown", consistency: "unknown" });
   expect(summaryAsHtml(stale, catalogues.en)).not.toMatch(/Balanced|Consistent\./);

@@ -187,13 +187,18 @@ function Racks({ bars }: Pick<BalanceChartProps, "bars">): ReactElement | null {
   );
 }
 
-function Histogram({ label, unit, bars, top }: BalanceChartProps & { readonly top: number }): ReactElement {
+function Histogram({ label, unit, bars, limits, top }: BalanceChartProps & { readonly top: number }): ReactElement {
   const { word, language } = useWords();
   const binCount = 20;
   const format = (value: number): string => formatShort(value, unit, language);
+  const notes = [
+    word("ui/balance.histogram", { count: bars.filter(({ value }) => value !== null).length }),
+    ...(limits === null ? [] : [word("ui/balance.mean", { mean: format(limits.mean) })]),
+    ...(limits?.high == null ? [] : [word("ui/chart.limit", { limit: format(limits.high) })]),
+  ];
   return (
     <>
-      <p className="dim small">{word("ui/balance.histogram", { count: bars.length })}</p>
+      <p className="dim small">{notes.join(word("ui/semicolon"))}</p>
       <BarChart responsive width="100%" height={height} data={countBins(bars, top, binCount)} title={label}>
         <CartesianGrid vertical={false} stroke="var(--line)" />
         <XAxis

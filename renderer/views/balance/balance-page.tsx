@@ -12,7 +12,7 @@ import { FigureText } from "../../parts/figure-text";
 import { LevelSign } from "../../parts/level-sign";
 import { PlanButton } from "../../parts/plan-button";
 import { VerdictBanner } from "../../parts/verdict-banner";
-import { listBars, pickMeasure, rankBars, type ShareBar } from "./balance-model";
+import { listBars, maxBars, pickMeasure, rankBars, type ShareBar } from "./balance-model";
 import { DiskMap } from "./disk-map";
 
 const BalanceChart = lazy(() => import("./balance-chart").then((file) => ({ default: file.BalanceChart })));
@@ -80,7 +80,7 @@ function Measure({ balance, assessment, choose }: MeasureProps): ReactElement {
             <BalanceChart label={word(balance.measure)} unit={balance.unit} bars={bars} limits={limits} />
           </Suspense>
         )}
-        <Legend bars={bars} hasLimit={limits?.high != null} />
+        <Legend bars={bars} hasLimit={limits?.high != null && bars.length <= maxBars} />
       </section>
       <section className="card" aria-label={word(balance.measure)}>
         {balance.plan === null ? (
@@ -101,8 +101,8 @@ function Legend({ bars, hasLimit }: { readonly bars: readonly ShareBar[]; readon
   const entries = [
     ["range", hasLimit],
     ["outside", bars.some(({ isOutside }) => isOutside)],
-    ["after", bars.some(({ after }) => after !== null)],
-    ["unread", bars.some(({ value }) => value === null)],
+    ["after", bars.length <= maxBars && bars.some(({ after }) => after !== null)],
+    ["unread", bars.length <= maxBars && bars.some(({ value }) => value === null)],
   ] as const;
   return (
     <div className="legend">

@@ -54,7 +54,8 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   const isNow = useThen().atMs === undefined && !assessment.isOld;
   const shown = choiceFor(finding, assessment.findings, assessment.recoveries);
   // The headline states the impact, and often names the servers that notice it rather than those at fault.
-  const down = finding.subject.kind === "member" ? [] : listDownMembers(assessment.findings);
+  const all = finding.subject.kind === "member" ? [] : listDownMembers(assessment.findings);
+  const down = Object.values(finding.facts).includes(all.join(", ")) ? [] : all;
   const best = shown.find(({ objections }) => objections.length === 0);
   return (
     <section className="incident" data-level={finding.level} aria-label={word("ui/now")}>
@@ -130,9 +131,15 @@ function Meaning({
     return has(one.code) ? said(one) : "";
   };
   const remedy = more("remedy");
+  const node = String(finding.facts["node"]);
   return (
     <>
       {isRemedyShown && remedy !== "" && <p style={{ marginTop: 4 }}>{remedy}</p>}
+      {finding.code === "assess/InMaintenance" && (
+        <button type="button" className="plain-button link" onClick={() => go({ kind: "host", node })}>
+          {word("ui/platform.open", { name: node })}
+        </button>
+      )}
       <details style={{ marginTop: 4 }}>
         <summary className="small dim">{word("ui/what-it-means")}</summary>
         <p style={{ marginTop: 4 }}>{more("meaning")}</p>

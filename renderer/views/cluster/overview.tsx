@@ -10,6 +10,7 @@ import { VerdictBanner } from "../../parts/verdict-banner";
 import { useUnchanged } from "../../state/use-unchanged";
 import { Findings } from "./findings";
 import { KeyFigures } from "./key-figures";
+import { LikelyCauses, Platform } from "./platform";
 import { Servers } from "./servers";
 import { Timeline } from "./timeline";
 import { loadOf } from "./timeline-model";
@@ -29,12 +30,14 @@ export function Overview({ assessment, atMs }: OverviewProps): ReactElement {
   const load = useUnchanged(loadOf(assessment));
   return (
     <>
+      {atMs === null && assessment.level !== "ok" && <LikelyCauses clusterId={assessment.clusterId} />}
       <Known assessment={assessment} />
       {/* Its axis ends now, whatever moment is shown. */}
       <Then.Provider value={null}>
         <Timeline clusterId={assessment.clusterId} load={load} atMs={atMs} />
       </Then.Provider>
       <Servers assessment={assessment} />
+      {atMs === null && <Platform clusterId={assessment.clusterId} />}
     </>
   );
 }

@@ -15,6 +15,7 @@ import { pickLagMetric } from "../metrics/key-metrics";
 import { Agreement } from "./agreement";
 import { Partitions } from "./partitions";
 import { StateCounts } from "./state-counts";
+import { Topics } from "./topics";
 
 /** The state of the data itself, then whether the servers agree, then the engine's lists. */
 export function ConsistencyPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
@@ -49,6 +50,7 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
       ))}
       {lag !== undefined && <MetricCard assessment={assessment} metric={lag} span="hour" />}
       {witnesses.length > 0 && <Agreement tables={witnesses} />}
+      {partitions !== undefined && partitions.topics.length > 0 && <Topics topics={partitions.topics} />}
       {others.map((table) => (
         <Facts key={table.name} table={table} />
       ))}

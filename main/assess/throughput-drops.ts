@@ -1,0 +1,30 @@
+import type { Detection, HealthRule } from "../engine/engine";
+import type { Before } from "./odd-figures";
+import { listThroughput, minutesCompared, withReadings, type Figures } from "./watched-figures";
+
+/** Below this rate, monitoring and housekeeping make up much of the traffic. */
+const minUsualPerSecond = 20;
+const maxShareOfUsual = 0.25;
+
+/**
+ * The cluster's throughput has stayed far below the quietest minute that is usual for the time of day. Servers are added up, because
+ * a failover only moves traffic between them. Nothing is reported unless every server has both a recent rate and a usual one.
+ */
+export function findThroughputDrops(now: Figures, { usual, last }: Before): readonly Detection[] {
+  const all = listThroughput(now).filter(({ figure }) => figure.state !== "none");
+  const [first] = all;
+  if (first === undefined || all.some(({ series }) => usual.get(series) == null)) return [];
+  const usualRate = all.reduce((sum, { series }) => sum + (usual.get(series)?.low ?? 0), 0);
+  if (usualRate < minUsualPerSecond) return [];
+  const seen = withReadings(last, now);
+  const recent = all.map(({ series }) => seen.get(series) ?? []);
+  if (recent.some(({ length }) => length < minutesCompared)) return [];
+  const rate = recent.reduce((sum, minutes) => sum + Math.max(...minutes.map(({ value }) => value)), 0);
+  if (rate > usualRate * maxShareOfUsual) return [];
+  const evidence = all.flatMap(({ figure }) => figure.evidence ?? []);
+  return [{ subject: { kind: "cluster" }, facts: { figure: first.name, rate, usual: usualRate }, evidence }];
+}
+
+export const throughputRules: readonly HealthRule<readonly Detection[]>[] = [
+  { code: "assess/ThroughputDropped", level: "watch", find: (drops) => drops },
+];

@@ -1,0 +1,92 @@
+import { Alert, Button } from "@mantine/core";
+import { memo, type ReactElement } from "react";
+import type { ClusterSummary } from "../../../contract/assessment";
+import { saidOf } from "../../../contract/findings";
+import { findNeighbours, type Neighbour } from "../../../contract/platform";
+import { listNames } from "../../../contract/verdicts";
+import { useWords } from "../../i18n/words";
+import { LevelSign, useIsStale, useLevelNow } from "../../parts/level-sign";
+import { go, useStore } from "../../state/store";
+
+const maxNeighbours = 12;
+
+function useNeighbours(clusterId: string): readonly Neighbour<ClusterSummary>[] {
+  const fleet = useStore((state) => state.fleet);
+  const own = fleet?.get(clusterId);
+  return own === undefined ? [] : findNeighbours(own, fleet?.values() ?? []);
+}
+
+/** Points from a cluster in trouble to a critical cluster that it probably depends on. */
+export const LikelyCauses = memo(function LikelyCauses({ clusterId }: { readonly clusterId: string }): ReactElement {
+  return (
+    <>
+      {useNeighbours(clusterId).map(
+        ({ cluster, relation }) =>
+          relation === "dependency" &&
+          cluster.level === "critical" && <LikelyCause key={cluster.clusterId} cluster={cluster} />,
+      )}
+    </>
+  );
+});
+
+function LikelyCause({ cluster }: { readonly cluster: ClusterSummary }): ReactElement | null {
+  const { word, said, has } = useWords();
+  const { clusterId, name, engine, worstFinding } = cluster;
+  if (useIsStale(cluster)) return null;
+  return (
+    <Alert color="orange" title={word("ui/platform.cause", { name, engine: `${engine}/title` })}>
+      <div className="row between">
+        <span>
+          {worstFinding !== null && said(saidOf(worstFinding, has))} {word("ui/platform.cause.help")}
+        </span>
+        <Button variant="default" flex="none" onClick={() => go({ kind: "cluster", clusterId, page: "overview" })}>
+          {word("ui/platform.open", { name })}
+        </Button>
+      </div>
+    </Alert>
+  );
+}
+
+/** The other clusters on this cluster's hosts. */
+export const Platform = memo(function Platform({ clusterId }: { readonly clusterId: string }): ReactElement | null {
+  const { word } = useWords();
+  const neighbours = useNeighbours(clusterId);
+  if (neighbours.length === 0) return null;
+  return (
+    <section className="card pad">
+      <h2>{word("ui/platform")}</h2>
+      <ul className="events named">
+        {neighbours.slice(0, maxNeighbours).map((one) => (
+          <NeighbourRow key={one.cluster.clusterId} {...one} />
+        ))}
+      </ul>
+      {neighbours.length > maxNeighbours && (
+        <p className="dim small">{word("ui/and-more", { count: neighbours.length - maxNeighbours })}</p>
+      )}
+    </section>
+  );
+});
+
+function NeighbourRow({ cluster, sharedHosts, relation }: Neighbour<ClusterSummary>): ReactElement {
+  const { word, has } = useWords();
+  const { clusterId, name, engine } = cluster;
+  return (
+    <li>
+      <span className="row">
+        <LevelSign level={useLevelNow(cluster)} />
+        <button
+          type="button"
+          className="plain-button link strong"
+          onClick={() => go({ kind: "cluster", clusterId, page: "overview" })}
+        >
+          {name}
+        </button>
+        <span className="dim small">{has(`${engine}/title`) ? word(`${engine}/title`) : engine}</span>
+      </span>
+      <span className="row">
+        <span className="dim">{listNames(sharedHosts)}</span>
+        {relation !== "none" && <span className="tag">{word(`ui/platform.${relation}`)}</span>}
+      </span>
+    </li>
+  );
+}

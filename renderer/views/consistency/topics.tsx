@@ -1,0 +1,23 @@
+import { memo, useMemo, type ReactElement } from "react";
+import { partitionStates, type PartitionMap } from "../../../contract/consistency";
+import { useWords } from "../../i18n/words";
+import { DataTable, type DataColumn } from "../../parts/data-table";
+
+type Topic = PartitionMap["topics"][number];
+
+/** Every topic with its number of partitions in each state. */
+export const Topics = memo(function Topics({ topics }: Pick<PartitionMap, "topics">): ReactElement {
+  const { word } = useWords();
+  const columns = useMemo(
+    (): readonly DataColumn<Topic>[] => [
+      { label: word("ui/name"), value: ({ topic }) => topic },
+      { label: word("report/data.partitions"), value: ({ states }) => states.length },
+      ...partitionStates.map((state, at): DataColumn<Topic> => ({
+        label: word(`report/state.${state}`),
+        value: ({ states }) => states.split(String(at)).length - 1,
+      })),
+    ],
+    [word],
+  );
+  return <DataTable title={word("ui/topics")} columns={columns} rows={topics} />;
+});

@@ -1,0 +1,25 @@
+import type { ReactElement } from "react";
+import { listMetrics } from "../../../contract/metrics";
+import { MetricCard } from "../../charts/metric-card";
+import { useStore } from "../../state/store";
+
+const shown = ["node/linux/figure.cpu", "node/linux/figure.memoryUsed"];
+
+/** The last hour of one host. Every cluster on the host stores the same values, so the first one serves. */
+export function HostCharts({ node }: { readonly node: string }): ReactElement | null {
+  const assessment = useStore(({ assessments, fleet }) => {
+    const first = [...(fleet?.values() ?? [])].find(({ nodes }) => nodes.includes(node));
+    return first === undefined ? undefined : assessments[first.clusterId];
+  });
+  if (assessment === undefined) return null;
+  const nodes = assessment.nodes.filter((one) => one.node === node);
+  return (
+    <div className="pair">
+      {listMetrics({ ...assessment, members: [], nodes })
+        .filter(({ id }) => shown.includes(id))
+        .map((metric) => (
+          <MetricCard key={metric.id} assessment={assessment} metric={metric} span="hour" />
+        ))}
+    </div>
+  );
+}

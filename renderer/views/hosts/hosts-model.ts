@@ -1,0 +1,43 @@
+import type { ClusterSummary } from "../../../contract/assessment";
+import type { Level } from "../../../contract/health";
+import { levelOf } from "../../../contract/level";
+
+type HostSummary = NonNullable<ClusterSummary["hosts"]>[number];
+
+export interface HostRow extends Pick<HostSummary, "cpu" | "memory" | "disk" | "load"> {
+  readonly node: string;
+  readonly level: Level;
+  readonly clusters: readonly {
+    readonly clusterId: string;
+    readonly name: string;
+    readonly roles: readonly string[];
+  }[];
+}
+
+/** One row per host name over all clusters. Stale clusters give no values, and make a host without a known problem unknown. */
+export function listHosts(fleet: readonly ClusterSummary[], staleIds: ReadonlySet<string>): readonly HostRow[] {
+  const rows = new Map<string, HostRow>();
+  for (const { clusterId, name, nodes, hosts = [] } of fleet) {
+    const byName = new Map(hosts.map((host) => [host.node, host]));
+    const isStale = staleIds.has(clusterId);
+    for (const node of nodes) {
+      const read = byName.get(node);
+      const fresh = isStale ? undefined : read;
+      const before = rows.get(node);
+      rows.set(node, {
+        node,
+        level: levelOf([
+          before ?? { level: "ok" },
+          read ?? { level: "unknown" },
+          { level: isStale ? "unknown" : "ok" },
+        ]),
+        cpu: before?.cpu ?? fresh?.cpu ?? null,
+        memory: before?.memory ?? fresh?.memory ?? null,
+        disk: before?.disk ?? fresh?.disk ?? null,
+        load: before?.load ?? fresh?.load ?? null,
+        clusters: [...(before?.clusters ?? []), { clusterId, name, roles: fresh?.roles ?? [] }],
+      });
+    }
+  }
+  return [...rows.values()];
+}

@@ -1,0 +1,121 @@
+import { useThrottledValue } from "@mantine/hooks";
+import { useMemo, type ReactElement } from "react";
+import type { Unit } from "../../../contract/figure";
+import { formatUnit } from "../../../contract/format";
+import { bySeverity, isStale } from "../../../contract/level";
+import { useWords } from "../../i18n/words";
+import { useClock } from "../../parts/clock";
+import { DataTable, type DataColumn } from "../../parts/data-table";
+import { LevelSign } from "../../parts/level-sign";
+import { At } from "../../parts/time";
+import { go, useStore } from "../../state/store";
+import { listHosts, type HostRow } from "./hosts-model";
+
+/** A large fleet reports many clusters a second, and each report would sort the whole list again. */
+const redrawMs = 2_000;
+
+/** All hosts of all clusters, with their roles, load and maintenance. */
+export function HostsView(): ReactElement {
+  const { word } = useWords();
+  const known = useThrottledValue(
+    useStore((state) => state.fleet),
+    redrawMs,
+  );
+  const fleet = useMemo(() => [...(known?.values() ?? [])], [known]);
+  const staleIds = useClock((now) => fleet.flatMap((one) => (isStale(one, now) ? [one.clusterId] : [])).join("\n"));
+  const rows = useMemo(
+    () =>
+      listHosts(fleet, new Set(staleIds.split("\n"))).toSorted(
+        (one, other) =>
+          bySeverity(one.level, other.level) || one.node.localeCompare(other.node, "en", { numeric: true }),
+      ),
+    [fleet, staleIds],
+  );
+  const columns = useColumns();
+  return (
+    <>
+      <h1>{word("ui/hosts")}</h1>
+      {rows.length === 0 ? (
+        <p className="card pad">{word(known === null ? "ui/loading" : "ui/hosts.none")}</p>
+      ) : (
+        <DataTable title={word("ui/hosts.all")} columns={columns} rows={rows} maxHeight="calc(100vh - 140px)" />
+      )}
+    </>
+  );
+}
+
+function useColumns(): readonly DataColumn<HostRow>[] {
+  const { word, has, language } = useWords();
+  const maintenance = useStore((state) => state.maintenance);
+  const activeNodes = useClock((now) => maintenance.flatMap((one) => (one.untilMs > now ? [one.node] : [])).join("\n"));
+  return useMemo(() => {
+    const active = new Map(
+      maintenance.filter(({ node }) => activeNodes.split("\n").includes(node)).map((one) => [one.node, one]),
+    );
+    const describeRoles = ({ clusters }: HostRow): string =>
+      clusters
+        .map(({ name, roles }) => {
+          const names = roles.map((role) => (has(role) ? word(role) : role));
+          return names.length === 0 ? name : `${name} (${names.join(word("ui/comma"))})`;
+        })
+        .join(word("ui/semicolon"));
+    const metric = (key: "cpu" | "memory" | "disk" | "load", code: string, unit: Unit): DataColumn<HostRow> => ({
+      label: word(code),
+      value: (row) => row[key] ?? undefined,
+      cell: ({ [key]: value }) =>
+        value === null ? (
+          <span className="figure missing">{word("ui/missing")}</span>
+        ) : (
+          <span className="row nowrap number">
+            {unit === "ratio" && (
+              <span className="bar" style={{ width: 40 }} aria-hidden>
+                <div style={{ width: `${Math.min(100, value * 100)}%` }} />
+              </span>
+            )}
+            {formatUnit(value, unit, language)}
+          </span>
+        ),
+    });
+    return [
+      {
+        label: word("ui/import.host"),
+        value: ({ node }) => node,
+        cell: ({ node, level }) => (
+          <span className="row">
+            <LevelSign level={level} />
+            <button type="button" className="plain-button link strong" onClick={() => go({ kind: "host", node })}>
+              {node}
+            </button>
+          </span>
+        ),
+      },
+      {
+        label: word("ui/hosts.roles"),
+        value: describeRoles,
+        cell: (row) => (
+          <div className="cut" style={{ maxWidth: 280 }} title={describeRoles(row)}>
+            {describeRoles(row)}
+          </div>
+        ),
+      },
+      metric("cpu", "linux/figure.cpu", "ratio"),
+      metric("memory", "linux/figure.memoryUsed", "ratio"),
+      metric("disk", "linux/figure.fullestDisk", "ratio"),
+      metric("load", "linux/figure.load", "count"),
+      {
+        label: word("ui/maintenance"),
+        value: ({ node }) => active.get(node)?.untilMs,
+        cell: ({ node }) => {
+          const own = active.get(node);
+          return (
+            own !== undefined && (
+              <span className="nowrap" title={own.reason}>
+                {word("ui/maintenance.until")} <At atMs={own.untilMs} />
+              </span>
+            )
+          );
+        },
+      },
+    ];
+  }, [word, has, language, maintenance, activeNodes]);
+}

@@ -1,0 +1,131 @@
+import type { Page } from "@playwright/test";
+import { expect as expectPage } from "@playwright/test";
+import { expect, it } from "vitest";
+import type { Assessment } from "../../contract/assessment";
+import { summaryOf } from "../../main/core/summary";
+import type { Page as Tab } from "../../renderer/state/place";
+import { nowMs } from "../gallery/moment";
+import { frameAt, inGallery } from "../gallery/open-gallery";
+import { assessmentOfCase, clusterOfCase } from "../gallery/recorded-fleet";
+import { accessibilityProblems } from "./accessibility";
+
+const see = expectPage.configure({ timeout: 60_000 });
+
+/** Delivers an assessment to the open page, as the core does after a poll. */
+async function deliver(page: Page, assessment: Assessment): Promise<void> {
+  const row = summaryOf(clusterOfCase(assessment.clusterId), assessment, null);
+  await page.evaluate(
+    (json) => {
+      const [assessed, summary] = JSON.parse(json) as unknown[];
+      const frame = window as unknown as { given: Record<string, unknown>; tell(name: string, told: unknown): void };
+      frame.given["cluster:read"] = assessed;
+      frame.tell("cluster:changed", summary);
+    },
+    JSON.stringify([assessment, row]),
+  );
+}
+
+async function useMetrics(page: Page): Promise<void> {
+  await page.keyboard.press("Control+k");
+  await page.getByRole("dialog").getByRole("textbox").fill("charts");
+  await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("Enter");
+  const chart = page.getByRole("figure", { name: "Connections" });
+  await see(chart.locator(".recharts-line")).toHaveCount(3);
+  await page.getByRole("button", { name: "pg-1", exact: true }).click();
+  await see(chart.locator(".recharts-line")).toHaveCount(2);
+
+  const path = chart.locator(".recharts-line-curve").first();
+  const whole = await path.getAttribute("d");
+  const handle = (await page.locator(".recharts-brush-traveller").first().boundingBox())!;
+  await page.mouse.move(handle.x + 4, handle.y + 10);
+  await page.mouse.down();
+  await page.mouse.move(handle.x + 400, handle.y + 10, { steps: 4 });
+  await page.mouse.up();
+  await see(page.getByRole("button", { name: "Reset zoom" })).toBeVisible();
+  await see.poll(async () => (await path.getAttribute("d"))!.split("L").length).toBeLessThan(whole!.split("L").length);
+
+  await chart.locator(".recharts-wrapper").hover();
+  await see(chart.getByText("Click for the logs at this time")).toBeVisible();
+  // The tooltips of all charts follow the pointer.
+  await see.poll(() => page.locator(".chart-tip:visible").count()).toBeGreaterThan(1);
+  await page.screenshot({ path: "artifacts/gallery/metrics-zoomed.png" });
+  await chart.locator(".recharts-wrapper").click();
+  await see(page.getByRole("tab", { selected: true })).toHaveText("Logs");
+  await see(page.getByText(/^As of .*, not now$/)).toBeVisible();
+}
+
+async function useLargeKafka(page: Page): Promise<void> {
+  const small = assessmentOfCase("kafka/healthy", nowMs());
+  const topics = Array.from({ length: 2_000 }, (_, at) => ({
+    topic: `topic-${at}`,
+    states: at === 1_234 ? `33${"2".repeat(18)}` : "3".repeat(20),
+  }));
+  const amount = (value: number) => ({ state: "known", value, unit: "count", evidence: "" }) as const;
+  const shares = Array.from({ length: 200 }, (_, at) => ({
+    member: `k${at}`,
+    amount: amount(at === 7 ? 400 : 150 + (at % 60)),
+  }));
+  await deliver(page, {
+    ...small,
+    consistency: { ...small.consistency, partitions: { topics, details: [], evidence: "" } },
+    balances: [{ ...small.balances[0]!, shares, verdict: "skewed" }],
+  });
+  const selected = page.getByRole("region", { name: "Selected partition" }).getByRole("heading");
+  await see(selected).toHaveText("topic-1234-2");
+  expect(await page.locator(".cells .cell").count()).toBeLessThan(1_000);
+  await page.getByRole("group", { name: /^Partition map/ }).press("ArrowLeft");
+  await see(selected).toHaveText("topic-1234-1");
+
+  const list = page.getByRole("group", { name: "Topics" });
+  expect(await list.getByRole("rowheader").count()).toBeLessThan(50);
+  for (const _direction of ["ascending", "descending"])
+    await list.getByRole("button", { name: "Under-replicated" }).click();
+  await see(list.getByRole("rowheader").first()).toHaveText("topic-1234");
+  await list.locator("..").getByRole("searchbox").fill("topic-1999");
+  await see(list.getByRole("rowheader")).toHaveText(["topic-1999"]);
+
+  await page.getByRole("tab", { name: "Balance" }).click();
+  await see(page.getByRole("heading", { name: "Partitions led: 1 of 200 out of balance" })).toBeVisible();
+  await see(page.getByText("Distribution of 200 values")).toBeVisible();
+  await see(page.getByRole("rowheader").first()).toHaveText("k7");
+  await page.screenshot({ path: "artifacts/gallery/balance-200.png" });
+  expect(await accessibilityProblems(page)).toEqual([]);
+}
+
+async function useRecoveries(page: Page): Promise<void> {
+  await page.getByText("Automatic recovery").first().click();
+  const mode = page.getByRole("radiogroup", { name: /^Fail over when/ });
+  await mode.getByText("On", { exact: true }).click();
+  const dialog = page.getByRole("dialog", { name: /^Turn on automatic failover/ });
+  await dialog.getByRole("button", { name: "Cancel" }).click();
+  await see(dialog).toBeHidden();
+  await see(mode.getByRole("radio", { name: "Off" })).toBeChecked();
+  // The gallery refuses to change settings, so a request would have shown its refusal.
+  await see(page.getByText("Not done")).toHaveCount(0);
+
+  const offer = page.locator('[data-action="postgresql/switchover"]');
+  await offer.locator("input:visible").fill("3");
+  await page.getByRole("option", { name: "pg-3" }).click();
+  expect(await accessibilityProblems(page)).toEqual([]);
+  await offer.getByRole("button", { name: "Switch over to pg-3" }).click();
+  await see(page.getByRole("heading", { name: "Switch over to pg-3" })).toBeVisible();
+}
+
+it("charts, maps, lists and the target picker respond to the user", async () => {
+  await inGallery(async (page, address) => {
+    await page.setViewportSize({ width: 1280, height: 800 });
+    const open = async (clusterId: string, tab: Tab): Promise<void> => {
+      const wish = { language: "en", colours: "light", clusterIds: [clusterId], run: null };
+      await page.goto(frameAt(address, wish, { kind: "cluster", clusterId, page: tab }));
+      await page.getByRole("tabpanel").locator("section").first().waitFor();
+    };
+    await open("postgresql/healthy", "overview");
+    await see(page.getByRole("heading", { name: "Healthy" })).toBeVisible();
+    await useMetrics(page);
+    await open("kafka/healthy", "consistency");
+    await useLargeKafka(page);
+    await open("postgresql/healthy", "recovery");
+    await useRecoveries(page);
+  }, "real");
+}, 400_000);
