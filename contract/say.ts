@@ -35,6 +35,8 @@ function filled(
   const fill = (template: string, depth: number): string =>
     template.replace(slot, (_slot, name: string, choice: string | undefined, format: string | undefined) => {
       const fact = Object.hasOwn(facts, name) ? facts[name] : undefined;
+      // A message stored before its text gained a choice lacks that parameter, and reads as it did then.
+      if (fact === undefined && choice?.startsWith("select") === true) return chosen(language, choice, "other");
       if (fact === undefined || depth > deepest) return missing(name);
       if (choice !== undefined) return chosen(language, choice, fact);
       const words = typeof fact === "string" ? wordsOf(catalogue, fact === "" ? "assess/none" : fact) : undefined;

@@ -271,6 +271,25 @@ describe("Hadoop's site files", () => {
     expect(setting("a")).toBe("/hdfs/x/y");
   });
 
+  it.each([
+    ["namenode.NameNode", ["a"]],
+    ["datanode.DataNode", ["a", "b"]],
+  ])("put a federated %s into the nameservices that it serves", async (daemon, names) => {
+    const site = [
+      property("dfs.nameservices", "a,b"),
+      property("dfs.namenode.rpc-address.a", "127.0.0.1:8020"),
+      property("dfs.namenode.rpc-address.b", "192.0.2.1:8020"),
+    ];
+    const argv = ["java", "-Dhadoop.home.dir=@/home", `org.apache.hadoop.hdfs.server.${daemon}`];
+    const { members, settings } = await discover(hdfsDiscovery, "java", argv, {
+      "home/etc/hadoop/core-site.xml": `<configuration>${site.join("")}</configuration>`,
+    });
+    expect([members.map(({ clusterName }) => clusterName), settings?.otherNameNodes]).toEqual([
+      names,
+      "192.0.2.1:8020",
+    ]);
+  });
+
   it("give a Hadoop 2 NameNode its deprecated keys, default port and Kerberos in capitals", async () => {
     const argv = ["java", "-Dhadoop.home.dir=@/home", "org.apache.hadoop.hdfs.server.namenode.NameNode"];
     const core = [

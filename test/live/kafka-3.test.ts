@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { kafka } from "../../main/engine/kafka";
 import { offered } from "../engine/altered";
+
 import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
 import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
 import { factsOf, has, isServed, kafkaAdmin, leader } from "./kafka-admin";
@@ -12,11 +13,14 @@ let console: Console;
 const mend: (() => Promise<unknown>)[] = [];
 const recordCase = recordCaseOf(kafka, "3.9.2", () => ({ lab, console }));
 
-function onLab(name: string, host: string): void {
+/** With `prepare`, the cluster is changed before it is discovered, and the login is an ordinary account with sudo. */
+function onLab(name: string, host: string, prepare?: () => Promise<unknown>): void {
   beforeAll(async () => {
     lab = await startLab(name);
-    console = openConsole(lab.sshConfigPath);
-    const { clusters } = await console.discover(host);
+    await prepare?.();
+    console = openConsole(prepare === undefined ? lab.sshConfigPath : lab.adminSshConfigPath);
+    const { clusters, problems } = await console.discover(host);
+    expect(clusters.find(({ engine }) => engine === "kafka")?.members, JSON.stringify(problems)).toHaveLength(3);
     await console.keep(
       clusters.find(({ engine }) => engine === "kafka")!,
       "kafka",
@@ -98,17 +102,67 @@ describe.skipIf(why !== null)(`Kafka 3.9, broker and controller in one process, 
 });
 
 describe.skipIf(why !== null)(`Kafka 3.9 with ZooKeeper on the lab ${why ?? ""}`, () => {
-  onLab("kafka-zookeeper", "w2");
+  onLab("kafka-zookeeper", "w2", startThirdByHand);
 
-  it("live: kafka / with-zookeeper: it is named as such; a dead controller is told with the replicas that are missing, and nothing is offered", async () => {
-    const well = await console.until(isServed);
-    expect([verdict(well), well.members.length]).toEqual([["watch kafka/RunsWithZooKeeper"], 3]);
-    await recordCase("with-zookeeper", "Nothing; the cluster keeps its metadata in ZooKeeper.");
+  it("live: kafka / with-zookeeper: it is healthy; a dead controller is reported with the missing replicas, and is started", async () => {
+    const well = await console.until((now) => verdict(now).every((one) => one.endsWith("LeadersNotPreferred")));
+    expect(well.members).toHaveLength(3);
     const old = leader(well);
     await lab.faults.kill(old, "kafka");
     mend.push(() => lab.faults.revive(old, "kafka"));
     const seen = await console.until(has("degraded kafka/ServerStopped", "degraded kafka/PartitionsLackReplicas"));
     expect([old, ""]).not.toContain(leader(seen));
+    expect(offered(seen).filter((one) => one.includes("restart"))).toEqual([`kafka/restart-server ${old}`]);
+    expect(outcome(await console.recover("kafka/restart-server", old))).toBe("done");
+  }, 240_000);
+
+  it("live: kafka / zookeeper-restart: all brokers are restarted, the hand-started one by Kafka's script, and preferred leaders are elected", async () => {
+    const describeThird = async () =>
+      (
+        await lab.run(
+          "w3",
+          "pid=$(pgrep -u kafka java); echo $pid; readlink /proc/$pid/cwd; grep -z ^KAFKA_HEAP /proc/$pid/environ | tr -d '\\0'",
+        )
+      ).split("\n");
+    const [pid, ...surroundings] = await describeThird();
+    await console.until((now) => offered(now).includes("kafka/rolling-restart all"));
+    expect(outcome(await console.recover("kafka/rolling-restart", "all"))).toBe("done");
+    const [newPid, ...newSurroundings] = await describeThird();
+    expect([newPid === pid, newSurroundings]).toEqual([false, surroundings]);
+    expect(outcome(await console.recover("kafka/elect-preferred", "all"))).toBe("done");
+    await console.until((now) => verdict(now).length === 0);
+    await recordCase("healthy-zookeeper", "Nothing; the cluster keeps its metadata in ZooKeeper.");
+  }, 600_000);
+
+  it("live: kafka / zookeeper-down: the loss of ZooKeeper is critical, the brokers are still read, and nothing is offered", async () => {
+    // Its data are in /tmp and survive the stop.
+    await lab.run("w1", "systemctl stop kafka-zookeeper");
+    mend.push(() => lab.run("w1", "systemctl start kafka-zookeeper"));
+    const seen = await console.until(
+      (now) => has("critical kafka/NoZooKeeper")(now) && now.members.every(({ role }) => role.state === "known"),
+    );
     expect(offered(seen)).toEqual([]);
-  });
+  }, 240_000);
 });
+
+/** Kafka's start script is in no Maven artifact. This one takes `-daemon FILE` and builds the command line as that does. */
+const startScript = String.raw`#!/bin/bash
+base=$(dirname "$0")/..
+nohup java $KAFKA_HEAP_OPTS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkafka.logs.dir=/var/log/kafka \
+ -Dlog4j.configuration=file:$base/config/reload4j.properties -cp "$base/libs/*" kafka.Kafka "$2" >/var/log/kafka/kafkaServer.out 2>&1 </dev/null &`;
+
+/** As in Kafka's quick start: from its directory, with a relative path. */
+async function startThirdByHand(): Promise<void> {
+  const script = "/opt/kafka/bin/kafka-server-start.sh";
+  await lab.run(
+    "w3",
+    `cat >${script} <<'END'\n${startScript}\nEND\nchmod 755 ${script}; systemctl disable --now kafka 2>&1`,
+  );
+  const start = "env KAFKA_HEAP_OPTS=-Xmx160m bin/kafka-server-start.sh -daemon config/server.properties";
+  await lab.run("w3", `cd /opt/kafka && systemd-run -q --scope runuser -u kafka -- ${start}`);
+  // Discovery finds it only once the other brokers list it, which is later than it listens.
+  const { askOf } = kafkaAdmin(() => lab, "w2");
+  await expect
+    .poll(async () => (await askOf("w2", "DescribeCluster", {}))["brokers"], { timeout: 120_000, interval: 500 })
+    .toHaveLength(3);
+}

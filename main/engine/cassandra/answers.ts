@@ -1,4 +1,5 @@
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { requireField } from "../../probe/parse/optional";
 import { ParseError } from "../../probe/probe";
 import type { Replication, RingNode } from "./ring";
 import { spanOf, type TokenSpan } from "./subranges";
@@ -75,8 +76,15 @@ export function parseLocal(text: string): LocalNode {
 
 /** A row whose node has not told its identity yet is left out: it is just being met (5.0). */
 export function parsePeers(text: string): readonly ToldNode[] {
-  return rowsOf("the other nodes", text)
-    .filter((row) => row.textOrNull("host_id") !== null && row.textOrNull("data_center") !== null)
+  const what = "the other nodes";
+  return rowsOf(what, text)
+    .map((row) =>
+      ["host_id", "data_center", "rack", "tokens"].reduce((checked, name) => requireField(what, checked, name), row),
+    )
+    .filter(
+      (row) =>
+        row.textOrNull("host_id") !== null && row.textOrNull("data_center") !== null && row.textOrNull("rack") !== null,
+    )
     .map((row) => toldNode(row, "peer", "peer_port", "native_address"));
 }
 

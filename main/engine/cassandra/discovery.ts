@@ -3,10 +3,14 @@ import type { NodeAccess } from "../../ssh/access";
 import type { Discovered, Discovery, DiscoveryAsk, HostProcess } from "../engine";
 import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
+import { processPath } from "../shared/control/host-access";
+import { findSystemProperty, listClassPath, mapAddress, mapToHost, resolvePath } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
+import { readAsOwner } from "../shared/read-as-owner";
 import { controlText } from "../shared/service-control";
 import { givenTls, inClearOrTls } from "../shared/tls";
 import { localStatement, parseLocal, parsePeers, peersStatement } from "./answers";
+import { findCassandraControl } from "./launch";
 import { cassandraSettings, cqlCall, type CassandraSite } from "./settings";
 
 const mainClass = "org.apache.cassandra.service.CassandraDaemon";
@@ -45,6 +49,7 @@ ${buildYamlFilter("file", wantedKeys)} <"$found"
 export interface Configured {
   readonly file: string | null;
   readonly nodetool: string;
+  readonly startScript: string;
   readonly seeds: readonly string[];
   readonly dataDirectory: string;
   setting(name: string): string | null;
@@ -68,6 +73,7 @@ export function parseConfigured(text: string): Configured {
   return {
     file: yaml.isValid ? after("configuration") : null,
     nodetool: after("nodetool") ?? "",
+    startScript: after("script") ?? "",
     seeds: (yaml.text("seed_provider", "parameters", "seeds") ?? "")
       .split(",")
       .map((seed) => seed.trim())
@@ -91,13 +97,19 @@ export const cassandraDiscovery: Discovery = {
 };
 
 async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProcess): Promise<Discovered> {
-  const output = await access.run(
-    { argv: ["/bin/sh", "-c", configureScript, "sh", ...candidates(process)] },
-    { deadlineMs: 15_000, maxBytes: 1 << 18 },
+  const { root = "" } = process;
+  const paths = candidates(process).map((path) => processPath(process, path));
+  const read = await readAsOwner(
+    access,
+    process,
+    ["/bin/sh", "-c", configureScript, "sh", ...paths],
+    (output) => !/^closed$/m.test(output),
   );
-  const configured = parseConfigured(output.stdout);
+  const configured = parseConfigured(read.text.replaceAll(` ${root}/`, " /"));
   const problems: Sentence[] =
-    configured.file === null ? [sentence("cassandra/configuration-closed", { node: access.node })] : [];
+    configured.file === null
+      ? [sentence("cassandra/configuration-closed", { node: access.node }), ...read.problems]
+      : [];
   const settings = settingsOf(ask, process, configured);
   const clusterName = configured.setting("cluster_name") ?? "cassandra";
   try {
@@ -142,10 +154,9 @@ function namesOf(...addresses: readonly string[]): readonly string[] {
 }
 
 /** Where its configuration and its tools may lie: what it was started with first, then where packages put them. */
-function candidates({ argv }: HostProcess): readonly string[] {
-  const named = property(argv, "cassandra.config")?.replace(/^file:(?:\/\/)?/, "");
-  const at = argv.findIndex((word) => word === "-cp" || word === "-classpath" || word === "--class-path");
-  const classPath = (argv[at + 1] ?? "").split(":");
+function candidates(process: HostProcess): readonly string[] {
+  const named = findSystemProperty(process, "cassandra.config")?.replace(/^file:(?:\/\/)?/, "");
+  const classPath = listClassPath(process).map((path) => resolvePath(process, path));
   const home = classPath.map((path) => /^(\/.*)\/lib\//.exec(path)?.[1]).find((path) => path !== undefined);
   return [
     ...(named === undefined ? [] : [named]),
@@ -154,40 +165,48 @@ function candidates({ argv }: HostProcess): readonly string[] {
       .map((path) => `${path}/cassandra.yaml`),
     "/etc/cassandra/cassandra.yaml",
     "/etc/cassandra/conf/cassandra.yaml",
-    ...(home === undefined ? [] : [`${home}/bin/nodetool`]),
+    ...(home === undefined ? [] : [`${home}/bin/nodetool`, `${home}/bin/cassandra`]),
+    ...(home === "/usr/share/cassandra" ? ["/usr/sbin/cassandra"] : []),
     "/usr/bin/nodetool",
     "/usr/local/bin/nodetool",
   ];
 }
 
-function property(argv: readonly string[], name: string): string | undefined {
-  return argv.find((word) => word.startsWith(`-D${name}=`))?.slice(name.length + 3);
-}
-
-function jmxPortOf(argv: readonly string[]): number {
+function jmxPortOf(process: HostProcess): number {
   const names = ["com.sun.management.jmxremote.port", "cassandra.jmx.remote.port", "cassandra.jmx.local.port"];
-  return names.map((name) => Number(property(argv, name))).find(Number.isInteger) ?? cassandraSettings.jmxPort.default;
+  return (
+    names.map((name) => Number(findSystemProperty(process, name))).find(Number.isInteger) ??
+    cassandraSettings.jmxPort.default
+  );
 }
 
 function settingsOf(ask: DiscoveryAsk, process: HostProcess, configured: Configured): CassandraSite["settings"] {
-  const { argv, account, service } = process;
-  const storageDirectory = property(argv, "cassandra.storagedir") ?? "";
+  const { account } = process;
+  const storageDirectory = findSystemProperty(process, "cassandra.storagedir") ?? "";
   const reached = configured.setting("broadcast_address") ?? configured.setting("listen_address") ?? ask.address;
   return {
-    host: dialled(configured.setting("rpc_address"), ask.address),
-    port: Number(configured.setting("native_transport_port") ?? cassandraSettings.port.default),
+    ...mapAddress(
+      process,
+      dialled(configured.setting("rpc_address"), ask.address),
+      Number(configured.setting("native_transport_port") ?? cassandraSettings.port.default),
+    ),
     ...givenTls(ask),
     user: ask.given.user,
     address: `${reached}:${configured.setting("storage_port") ?? "7000"}`,
-    jmxPort: jmxPortOf(argv),
-    configFile: configured.file ?? "",
-    dataDirectory:
-      configured.dataDirectory === "" ? `${storageDirectory || "/var/lib/cassandra"}/data` : configured.dataDirectory,
-    storageDirectory,
-    hintsDirectory: configured.setting("hints_directory") ?? `${storageDirectory || "/var/lib/cassandra"}/hints`,
-    logDirectory: property(argv, "cassandra.logdir") ?? cassandraSettings.logDirectory.default,
+    jmxPort: jmxPortOf(process),
+    configFile: mapToHost(process, configured.file ?? ""),
+    dataDirectory: mapToHost(process, configured.dataDirectory || `${storageDirectory || "/var/lib/cassandra"}/data`),
+    storageDirectory: mapToHost(process, storageDirectory),
+    hintsDirectory: mapToHost(
+      process,
+      configured.setting("hints_directory") ?? `${storageDirectory || "/var/lib/cassandra"}/hints`,
+    ),
+    logDirectory: mapToHost(
+      process,
+      findSystemProperty(process, "cassandra.logdir") ?? cassandraSettings.logDirectory.default,
+    ),
     account: account === "" ? "cassandra" : account,
-    control: controlText(service),
+    control: controlText(findCassandraControl(process, configured.startScript)),
     nodetool: configured.nodetool,
   };
 }

@@ -4,9 +4,11 @@ import { isSilence } from "../../probe/probe";
 import type { Detection, DoubtfulDetection, HealthRule } from "../engine";
 import { unknownAmong } from "../shared/member-process";
 import { ofEachMember, whereAnswersDiffer, wherePartlyRead } from "../shared/member-rule";
+import { markUnmonitoredRule } from "../shared/unmonitored";
 import { isRemoved } from "./away";
 import { levelText, provenRefusedShare, quorumsOf, refusedShare, sidesOf } from "./availability";
 import { loadRules } from "./health/load";
+import { areLoginsUnavailable, listUnknownDataCentres, serviceRules } from "./health/service";
 import { historyMs } from "./repair-history";
 import { judgedTables, lastRepaired } from "./repaired";
 import { copiesOf } from "./ring";
@@ -42,7 +44,8 @@ export const cassandraHealth: readonly Rule[] = [
     explains: nodeRules,
     find: (snapshot) => {
       const { nodes } = snapshot;
-      if (nodes.some((node) => isServing(node) || node.standing.kind === "withdrawn")) return [];
+      if (nodes.some((node) => isServing(node) || node.standing.kind === "withdrawn") || areLoginsUnavailable(snapshot))
+        return [];
       const unseen = unknownAmong(nodes);
       const seen: DoubtfulDetection = {
         subject: cluster,
@@ -65,7 +68,10 @@ export const cassandraHealth: readonly Rule[] = [
         ? servedKeyspaces(snapshot).flatMap((keyspace) =>
             quorumsOf(keyspace.replication).flatMap((level): readonly DoubtfulDetection[] => {
               const seen = keyspace.replicas.length === 0 ? 0 : refusedShare(snapshot, keyspace, level);
-              if (seen === 0) return [];
+              const unknown = listUnknownDataCentres(snapshot, keyspace);
+              // Starting a node does not help there; DataCentreUnknown gives the right advice.
+              if (seen === 0 || (level.dataCentre === null ? unknown.length > 0 : unknown.includes(level.dataCentre)))
+                return [];
               const proven = provenRefusedShare(snapshot, keyspace, level);
               const share = proven === 0 ? seen : proven;
               const facts = {
@@ -80,7 +86,11 @@ export const cassandraHealth: readonly Rule[] = [
                   .join(", "),
               };
               const subject: Subject = { kind: "object", object: `${keyspace.name} ${levelText(level)}`, member: "" };
-              const detection = { subject, facts, evidence: lookedAt(snapshot) };
+              const detection = {
+                subject,
+                facts: { ...facts, ...(facts.down === "" && { cause: "replication" }) },
+                evidence: lookedAt(snapshot),
+              };
               if (proven > 0) return [detection];
               return [{ ...detection, cannotTell: sentence("cassandra/not-all-seen", { members: facts.down }) }];
             }),
@@ -169,7 +179,7 @@ export const cassandraHealth: readonly Rule[] = [
       ],
     })),
   ),
-  {
+  markUnmonitoredRule<CassandraSnapshot>({
     code: "cassandra/NodeUnknownHere",
     level: "watch",
     find: ({ places }) =>
@@ -180,7 +190,7 @@ export const cassandraHealth: readonly Rule[] = [
           facts: { address: told.address, hostId: told.hostId },
           evidence: [],
         })),
-  },
+  }),
   // A change of the schema takes a moment to reach all, so two looks must differ.
   whereAnswersDiffer("cassandra/SchemasDiffer", "degraded", ({ nodes }) => {
     const told = nodes.flatMap(({ member, local, previous }) => {
@@ -220,6 +230,7 @@ export const cassandraHealth: readonly Rule[] = [
       });
     },
   },
+  ...serviceRules,
   ...loadRules,
   {
     code: "cassandra/RepairOverdue",
@@ -263,17 +274,19 @@ export const cassandraHealth: readonly Rule[] = [
     code: "cassandra/TooFewNodes",
     level: "watch",
     find: (snapshot) =>
-      servedKeyspaces(snapshot).flatMap(({ name, replication, replicas }) => {
-        const [copies, kept] = [copiesOf(replication), replicas[0]?.length ?? 0];
-        if (replicas.length === 0 || kept >= copies) return [];
-        return [
-          {
-            subject: { kind: "object", object: name, member: "" } as const,
-            facts: { keyspace: name, copies, kept },
-            evidence: snapshot.nodes.map(({ readings }) => readings.keyspaces.evidence.id),
-          },
-        ];
-      }),
+      servedKeyspaces(snapshot)
+        .filter((keyspace) => listUnknownDataCentres(snapshot, keyspace).length === 0)
+        .flatMap(({ name, replication, replicas }) => {
+          const [copies, kept] = [copiesOf(replication), replicas[0]?.length ?? 0];
+          if (replicas.length === 0 || kept >= copies) return [];
+          return [
+            {
+              subject: { kind: "object", object: name, member: "" } as const,
+              facts: { keyspace: name, copies, kept },
+              evidence: snapshot.nodes.map(({ readings }) => readings.keyspaces.evidence.id),
+            },
+          ];
+        }),
   },
   each("cassandra/KeepsRestarting", "degraded", ({ keepsRestarting }) => (keepsRestarting ? { of: "liveness" } : null)),
 ];

@@ -24,6 +24,7 @@ import { cassandraSettings } from "./settings";
 import { snapshotCassandra } from "./snapshot";
 import { cassandraIfGone } from "./if-gone";
 import { cassandraTolerance } from "./tolerance";
+import { cassandraVersions } from "./versions";
 
 /** Cassandra 4.1 and 5.0, by the system and virtual tables of every node, and by JMX for what they do not tell. */
 export const cassandra = defineEngine({
@@ -31,6 +32,7 @@ export const cassandra = defineEngine({
   settings: cassandraSettings,
   messages: withSharedMessages("cassandra", { en, "zh-CN": zhCN }),
   discovery: cassandraDiscovery,
+  versions: cassandraVersions,
   probes: cassandraProbes,
   snapshot: snapshotCassandra,
   members: cassandraMembers,

@@ -1,6 +1,8 @@
 import { sentence } from "../../../contract/sentence";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
+import { dialAddress } from "../shared/control/container";
+import { controlOf } from "../shared/service-control";
 import type { CassandraSite } from "./settings";
 
 /** What no table tells (4.1, 5.0), and JMX does. */
@@ -24,9 +26,14 @@ const beans = {
   "org.apache.cassandra.metrics:type=Compaction,name=PendingTasks": ["Value"],
 };
 
-export function jvmProbe({ member, settings: { jmxPort } }: CassandraSite): Probe<Jvm> {
+export function jvmProbe({ member, settings: { jmxPort, control } }: CassandraSite): Probe<Jvm> {
   return {
-    ask: { kind: "jmx", service: "Cassandra JMX", target: { kind: "tcp", host: "127.0.0.1", port: jmxPort }, beans },
+    ask: {
+      kind: "jmx",
+      service: "Cassandra JMX",
+      target: { kind: "tcp", ...dialAddress(controlOf(control), "127.0.0.1", jmxPort) },
+      beans,
+    },
     parse: (text) => parseJvm(text, member),
     maxBytes: 1 << 17,
     everyMs: 30_000,

@@ -1,6 +1,7 @@
 import type { EngineLogs } from "../engine";
+import { controlLogSources } from "../shared/control/logs";
 import { hostTimeBy } from "../shared/log-time";
-import { controlOf } from "../shared/service-control";
+
 import type { cassandraSettings } from "./settings";
 
 /**
@@ -10,15 +11,18 @@ import type { cassandraSettings } from "./settings";
  * The time is the host's own, without a zone.
  */
 export const cassandraLogs: EngineLogs<typeof cassandraSettings> = {
-  sources: ({ settings: { logDirectory, control } }) => {
-    const kept = controlOf(control);
-    return [
-      { kind: "file", path: `${logDirectory}/system.log` },
-      ...(kept?.kind === "systemd" ? [{ kind: "journal", unit: kept.unit } as const] : []),
-    ];
-  },
+  sources: ({ settings: { logDirectory, control } }) => [
+    ...(logDirectory === "" ? [] : [{ kind: "file", path: `${logDirectory}/system.log` } as const]),
+    ...controlLogSources(control),
+  ],
   timeOf: hostTimeBy(/(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})/),
   patterns: [
+    {
+      code: "cassandra/log.start-refused",
+      level: "critical",
+      pattern:
+        /Exception encountered during startup|Saved cluster name .{1,200} != configured name|Cannot start node if snitch's/,
+    },
     { code: "cassandra/log.disk-full", level: "critical", pattern: /No space left on device|Insufficient disk space/ },
     {
       code: "cassandra/log.data-damaged",

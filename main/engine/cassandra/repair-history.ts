@@ -1,7 +1,10 @@
 import { parseJsonObject } from "../../probe/parse/json";
 import { spanOf, type TokenSpan } from "./subranges";
 
-/** Of each table, as `keyspace.table`, since when every row of it was repaired; null while a part of its ring never was. */
+/**
+ * For each `keyspace.table`, since when every row was repaired; null while a part of its ring never was. The key `keyspace.table DC` also
+ * counts repairs limited to that data centre (`nodetool repair -local`).
+ */
 export type RepairHistory = ReadonlyMap<string, number | null>;
 
 /** For so long Cassandra keeps a repair in its history. */
@@ -26,7 +29,8 @@ export function parseRepairHistory(text: string): RepairHistory {
     // What was written when it began is forgotten before what was written at its end.
     if (keyspace === null) continue;
     const options = row.object("options");
-    const isPart = ["hosts", "dataCenters"].some((name) => (options.textOrNull(name) ?? "") !== "");
+    const isPart = (options.textOrNull("hosts") ?? "") !== "";
+    const dataCentre = options.textOrNull("dataCenters") ?? "";
     if (isPart || (options.textOrNull("previewKind") ?? "NONE") !== "NONE") continue;
     // The one passes over nodes that are down, the other compares no rows.
     if (["forceRepair", "paxosOnly"].some((name) => options.textOrNull(name) === "true")) continue;
@@ -34,12 +38,15 @@ export function parseRepairHistory(text: string): RepairHistory {
     const ranges = row.texts("successful_ranges").map(spanOf);
     if (Number.isNaN(startedAt) || ranges.length === 0) continue;
     for (const table of row.texts("columnfamily_names")) {
-      const known = byTable.get(`${keyspace}.${table}`);
-      if (known === undefined) byTable.set(`${keyspace}.${table}`, [{ startedAt, ranges }]);
+      const key = `${keyspace}.${table} ${dataCentre}`.trimEnd();
+      const known = byTable.get(key);
+      if (known === undefined) byTable.set(key, [{ startedAt, ranges }]);
       else known.push({ startedAt, ranges });
     }
   }
-  return new Map([...byTable].map(([table, repairs]) => [table, wholeSince(repairs)]));
+  const listUnlimited = (key: string): readonly Repaired[] =>
+    key.includes(" ") ? (byTable.get(key.slice(0, key.indexOf(" "))) ?? []) : [];
+  return new Map([...byTable].map(([key, repairs]) => [key, wholeSince([...repairs, ...listUnlimited(key)])]));
 }
 
 /** The newest repairs are laid over the ring first; the one that fills its last gap tells. */

@@ -19,7 +19,15 @@ export function lastRepaired(snapshot: CassandraSnapshot, table: Table): number 
   );
   const recent = repairedLately(snapshot, table);
   if (history === undefined) return recent ?? sentence("cassandra/history-unread");
-  const old = history.get(`${table.keyspace}.${table.table}`) ?? null;
+  const key = `${table.keyspace}.${table.table}`;
+  const replication = snapshot.keyspaces.find(({ name }) => name === table.keyspace)?.replication;
+  const [dataCentre, ...others] = new Set(
+    snapshot.places
+      .map(({ told }) => told.dataCentre)
+      .filter((name) => replication?.kind !== "by-data-centre" || (replication.copies.get(name) ?? 0) > 0),
+  );
+  // A repair within one data centre is complete if all replicas are there.
+  const old = (others.length === 0 ? history.get(`${key} ${dataCentre ?? ""}`) : null) ?? history.get(key) ?? null;
   return old === null || recent === null ? (old ?? recent) : Math.max(old, recent);
 }
 

@@ -1,5 +1,5 @@
 import type { ListedDataNode } from "./name-node";
-import { activeOf, dataNodeMember, fileSystemOf, silentWatchMs, type HdfsSnapshot } from "./snapshot";
+import { activeOf, dataNodeMember, fileSystemOf, silentWatchMs, type HdfsSnapshot, type DataNode } from "./snapshot";
 
 /** DataNodes whose replicas cannot be read. One that was emptied first may be switched off, and is not among them. */
 interface Away {
@@ -36,4 +36,18 @@ function isWrittenOff(snapshot: HdfsSnapshot, { isDead, silentMs, state }: Liste
   const [active, view] = [activeOf(snapshot), fileSystemOf(snapshot)];
   if (active === null || view === null || !isDead || state.includes("Maintenance")) return false;
   return view.blocks.lowRedundancy > 0 || silentMs > 2 * active.site.settings.deadAfterMs;
+}
+
+/** DataNodes that the active NameNode lists as live and whose hosts do not show them to be stopped or hung. */
+export function listServingDataNodes(snapshot: HdfsSnapshot): readonly ListedDataNode[] {
+  const isDown = (one: ListedDataNode): boolean =>
+    ["stopped", "hung"].includes(snapshot.byMember.get(dataNodeMember(snapshot, one) ?? "")?.standing.kind ?? "");
+  return (fileSystemOf(snapshot)?.dataNodes ?? []).filter((one) => !one.isDead && !isDown(one));
+}
+
+/** The cluster ID in a stopped DataNode's directories, if none of them belongs to the active NameNode's cluster. */
+export function findForeignClusterId(snapshot: HdfsSnapshot, { standing, storedIds }: DataNode): string | null {
+  const clusterId = fileSystemOf(snapshot)?.clusterId;
+  if (clusterId === undefined || standing.kind !== "stopped" || storedIds?.kind !== "value") return null;
+  return storedIds.value.includes(clusterId) ? null : (storedIds.value[0] ?? null);
 }

@@ -1,5 +1,6 @@
 import { sentence } from "../../../contract/sentence";
-import { parseJsonObject } from "../../probe/parse/json";
+import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { readOptional } from "../../probe/parse/optional";
 import { NotThere } from "../../probe/probe";
 import { parseBeans } from "../shared/hadoop/beans";
 
@@ -25,17 +26,19 @@ export interface DiskPlan {
 /** A DataNode as it tells itself. */
 export interface DataNodeView {
   readonly clusterId: string;
-  readonly version: string;
+  readonly version: string | null;
   /** As the NameNodes list it, `n1:9866`. */
   readonly name: string;
-  readonly transfers: number;
+  readonly transfers: number | null;
   /** Lists of all its blocks that NameNodes have taken since it was started; without one they read none of them. */
   readonly blockReports: number;
   readonly failedVolumes: readonly string[];
   readonly volumes: readonly Volume[];
   /** Null where the disk balancer is switched off. */
   readonly diskPlan: DiskPlan | null;
-  /** What each NameNode answers to its heartbeats. */
+  /** The NameNodes that it reports to, as `n1:8020`. */
+  readonly nameNodeAddresses: readonly string[];
+  /** What each NameNode answers to its heartbeats. Empty before 3.3.5, which report only when a heartbeat was sent. */
   readonly nameNodes: readonly {
     /** `n1:8020` */
     readonly address: string;
@@ -51,30 +54,33 @@ export function parseDataNode(text: string): DataNodeView {
   const [info, disks, activity] = [bean("DataNodeInfo"), beanLike("FSDatasetState-"), beanLike("DataNodeActivity-")];
   if (info === null || disks === null) throw new NotThere(sentence("hdfs/not-registered"));
   const volumes = parseJsonObject(what, info.text("VolumeInfo"));
-  const actors = parseJsonObject(what, `{"actors":${info.text("BPServiceActorInfo")}}`).objects("actors");
+  const actors = parseJsonObject(what, `{"actors":${info.textOrNull("BPServiceActorInfo") ?? "[]"}}`).objects("actors");
   return {
     clusterId: info.text("ClusterId"),
-    version: info.text("SoftwareVersion"),
-    name: `${info.text("DatanodeHostname")}:${info.text("DataPort")}`,
-    transfers: info.count("XceiverCount"),
-    blockReports: activity?.count("BlockReportsNumOps") ?? 0,
+    version: info.textOrNull("SoftwareVersion") ?? info.textOrNull("Version"),
+    name: readName(info, activity),
+    transfers: readOptional(() => info.count("XceiverCount")),
+    blockReports: activity?.countOrNull("BlockReportsNumOps") ?? 0,
     failedVolumes: disks.texts("FailedStorageLocations"),
     volumes: volumes
       .names()
       .toSorted()
       .map((directory) => ({
         directory,
-        kind: volumes.object(directory).text("storageType"),
-        blocks: Math.max(0, volumes.object(directory).number("numBlocks")),
+        kind: volumes.object(directory).textOrNull("storageType") ?? "DISK",
+        blocks: Math.max(0, readOptional(() => volumes.object(directory).number("numBlocks")) ?? 0),
         usedBytes: volumes.object(directory).count("usedSpace"),
         freeBytes: volumes.object(directory).count("freeSpace"),
       })),
-    diskPlan: diskPlanIn(info.textOrNull("DiskBalancerStatus") ?? ""),
-    nameNodes: actors.map((actor) => ({
-      address: actor.text("NamenodeAddress"),
-      state: actor.textOrNull("NamenodeHaState") ?? "",
-      silentMs: actor.count("LastHeartbeatResponseTime") * 1000,
-    })),
+    diskPlan: readOptional(() => diskPlanIn(info.textOrNull("DiskBalancerStatus") ?? "")),
+    nameNodeAddresses: actors.map((actor) => actor.text("NamenodeAddress")),
+    nameNodes: actors
+      .filter((actor) => actor.has("LastHeartbeatResponseTime"))
+      .map((actor) => ({
+        address: actor.text("NamenodeAddress"),
+        state: actor.textOrNull("NamenodeHaState") ?? "",
+        silentMs: actor.count("LastHeartbeatResponseTime") * 1000,
+      })),
   };
 }
 
@@ -95,4 +101,10 @@ function diskPlanIn(text: string): DiskPlan | null {
     movedBytes: sum("bytesCopied"),
     totalBytes: sum("bytesToCopy"),
   };
+}
+
+/** Hadoop 2 has the name only in the title of a bean, `DataNodeActivity-n1-50010`. */
+function readName(info: JsonObject, activity: JsonObject | null): string {
+  const [, host, port] = /DataNodeActivity-(.+)-(\d+)$/.exec(activity?.text("name") ?? "") ?? [];
+  return `${info.textOrNull("DatanodeHostname") ?? host ?? info.text("DatanodeHostname")}:${info.textOrNull("DataPort") ?? port ?? info.text("DataPort")}`;
 }

@@ -13,7 +13,8 @@ import {
   type HadoopConfiguration,
   isWord,
 } from "../shared/hadoop/configuration";
-import { hadoopDaemons, ownNames, type HadoopDaemon, listUnreadFiles } from "../shared/hadoop/daemons";
+import { hadoopDaemons, ownNames, type HadoopDaemon, listUnreadFiles, mapPorts } from "../shared/hadoop/daemons";
+import { mapToHost } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
 import { givenTls } from "../shared/tls";
@@ -30,12 +31,13 @@ interface ConfiguredNameNode {
 }
 
 interface Layout {
-  /** Null where the cluster has several, which are file systems of their own on the same DataNodes. */
-  readonly nameservice: string | null;
+  readonly nameservice: string;
   readonly nameNodes: readonly ConfiguredNameNode[];
   readonly journalNodes: readonly HadoopAddress[];
   /** Mostly called as the nameservice. */
   readonly journal: string;
+  /** The web server of the SecondaryNameNode; its host is a wildcard unless one is configured. */
+  readonly secondary: HadoopAddress;
   readonly isSecured: boolean;
   readonly ports: typeof hadoop3Ports;
 }
@@ -58,10 +60,14 @@ const hadoop2Ports = {
  * dfs.namenode.shared.edits.dir = qjournal://n1:8485;n2:8485;n3:8485/lab
  * ```
  */
-export function layoutOf({ setting }: HadoopConfiguration, isHadoop2 = false): Layout {
+export function layoutOf(
+  configuration: HadoopConfiguration,
+  isHadoop2 = false,
+  nameservice = listNameservices(configuration)[0] ?? "",
+): Layout {
+  const { setting } = configuration;
   const ports = isHadoop2 ? hadoop2Ports : hadoop3Ports;
-  const nameservices = listOf(setting("dfs.internal.nameservices") ?? setting("dfs.nameservices") ?? "");
-  const [nameservice = ""] = nameservices;
+
   const isSecured = isWord(setting("dfs.http.policy"), "HTTPS_ONLY");
   const [web, webPort] = isSecured ? ["https", ports.nameNode.https] : ["http", ports.nameNode.http];
   const fileSystem = /^hdfs:\/\/([^/]+)/.exec(setting("fs.defaultFS") ?? "")?.[1] ?? "";
@@ -81,35 +87,95 @@ export function layoutOf({ setting }: HadoopConfiguration, isHadoop2 = false): L
     setting(`dfs.namenode.shared.edits.dir.${nameservice}`) ?? setting("dfs.namenode.shared.edits.dir") ?? "";
   const [, journals, journal = ""] = /^qjournal:\/\/([^/]+)\/?([^/]*)/.exec(edits) ?? [];
   return {
-    nameservice: nameservices.length > 1 ? null : nameservice,
+    nameservice,
     nameNodes: nameNodes.filter(({ rpc }) => rpc.host !== ""),
     journalNodes: (journals?.split(";") ?? []).map((one) => addressIn(one, 8485)),
     journal,
+    // With high availability a SecondaryNameNode refuses to start, whatever is left of it in the configuration.
+    secondary: addressIn(
+      (ids.length > 0
+        ? null
+        : (setting(`dfs.namenode.secondary.${web}-address.${nameservice}`) ??
+          setting(`dfs.namenode.secondary.${web}-address`))) ?? "0.0.0.0",
+      ports.secondary[isSecured ? "https" : "http"],
+    ),
     isSecured,
     ports,
   };
+}
+
+/** One empty name if the file system has no nameservice. */
+function listNameservices({ setting }: HadoopConfiguration): readonly string[] {
+  const names = listOf(setting("dfs.internal.nameservices") ?? setting("dfs.nameservices") ?? "");
+  return names.length === 0 ? [""] : names;
 }
 
 export const hdfsDiscovery: Discovery = {
   processNames: ["java", "jsvc"],
   look: async (access, ask) => {
     const daemons = await hadoopDaemons("hdfs", access, ask, Object.values(mainClasses));
-    return foundTogether(await Promise.all(daemons.map((daemon) => lookAt(access, ask, daemon))));
+    return foundTogether(await Promise.all(daemons.map((daemon) => lookAtNameservices(access, ask, daemon))));
   },
 };
 
-async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemon): Promise<Discovered> {
+/** With federation each nameservice is a cluster of its own, and the DataNodes belong to all of them. */
+async function lookAtNameservices(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemon): Promise<Discovered> {
+  const { configuration, isHadoop2 } = daemon;
+  const layouts = listNameservices(configuration).map((name) => layoutOf(configuration, isHadoop2, name));
+  return foundTogether(
+    await Promise.all(
+      layouts.map((layout) =>
+        lookAt(
+          access,
+          ask,
+          daemon,
+          layout,
+          layouts.filter((other) => other !== layout),
+        ),
+      ),
+    ),
+  );
+}
+
+/** Whether a daemon of this kind on this host serves one particular nameservice of several. */
+function servesNameservice(
+  kind: DaemonKind,
+  { nameNodes, journalNodes, secondary }: Layout,
+  own: readonly string[],
+): boolean {
+  if (kind === "datanode") return true;
+  const addresses =
+    kind === "journalnode"
+      ? journalNodes
+      : kind === "secondarynamenode"
+        ? [secondary]
+        : nameNodes.map(({ rpc }) => rpc);
+  return addresses.some(({ host }) => own.includes(host));
+}
+
+async function lookAt(
+  access: NodeAccess,
+  ask: DiscoveryAsk,
+  daemon: HadoopDaemon,
+  layout: Layout,
+  others: readonly Layout[],
+): Promise<Discovered> {
   const { configuration, process } = daemon;
   const kind = kindIn(process.argv);
-  const layout = layoutOf(configuration, daemon.isHadoop2);
-  const nothing = (problem: Sentence): Discovered => ({ members: [], peers: [], problems: [problem] });
+
+  const nothing = (problem: Sentence): Discovered => ({
+    members: [],
+    peers: [],
+    problems: [problem, ...daemon.problems],
+  });
   if (layout.nameNodes.length === 0) return nothing(sentence("hdfs/configuration-closed", { node: access.node }));
-  if (layout.nameservice === null) return nothing(sentence("hdfs/several-nameservices", { node: access.node }));
+
   const { nameNodes, journalNodes, nameservice } = layout;
-  const own = await ownNames(access, [
-    ...nameNodes.map(({ rpc }) => rpc.host),
-    ...journalNodes.map(({ host }) => host),
-  ]);
+  const hosts = [...nameNodes.map(({ rpc }) => rpc), ...journalNodes, layout.secondary]
+    .map(({ host }) => host)
+    .filter((host) => !isEverywhere(host));
+  const own = await ownNames(access, hosts);
+  if (others.length > 0 && !servesNameservice(kind, layout, own)) return { members: [], peers: [], problems: [] };
   const isListOfLines = !/CombinedHostFileManager/.test(
     configuration.setting("dfs.namenode.hosts.provider.classname") ?? "",
   );
@@ -117,23 +183,31 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
     kind,
     ...givenTls(ask),
     tls: layout.isSecured && kind !== "zkfc",
-    ...listensAt(kind, configuration, layout, own, access.node),
+    ...mapPorts(process, listensAt(kind, configuration, layout, own, access.node)),
     nameservice,
     journalNodes: journalNodes.map(addressText).join(","),
     journal: layout.journal,
+    otherNameNodes: others.flatMap((other) => other.nameNodes.map(({ rpc }) => addressText(rpc))).join(","),
     replication: Number(configuration.setting("dfs.replication") ?? hdfsSettings.replication.default),
     kerberos: isWord(configuration.setting("hadoop.security.authentication"), "kerberos"),
     ...failoverSettings(configuration, nameservice),
     deadAfterMs: deadAfterMsIn(configuration),
     configurationDirectory: daemon.configurationDirectory,
-    excludeFile: isListOfLines ? (configuration.setting("dfs.hosts.exclude") ?? "") : "",
-    nameDirectories: kind === "namenode" ? nameDirectoriesIn(configuration) : "",
+    excludeFile: isListOfLines ? mapToHost(process, configuration.setting("dfs.hosts.exclude") ?? "") : "",
+    nameDirectories:
+      kind === "namenode"
+        ? mapToHost(process, listDirectories(configuration, ["dfs.namenode.name.dir", "dfs.namenode.edits.dir"]))
+        : "",
+    reservedBytes:
+      parseSize(configuration.setting("dfs.namenode.resource.du.reserved")) ?? hdfsSettings.reservedBytes.default,
+    dataDirectories:
+      kind === "datanode" ? mapToHost(process, listDirectories(configuration, ["dfs.datanode.data.dir"])) : "",
     tool: daemon.tool,
     account: process.account === "" ? "hdfs" : process.account,
-    control: controlText(process.service),
+    control: controlText(daemon.control),
     logFile: daemon.logFile,
   };
-  const hosts = [...nameNodes.map(({ rpc }) => rpc.host), ...journalNodes.map(({ host }) => host)];
+
   const told = await toldBy(ask, { member: "", node: access.node, settings });
   const configuredPeers = hosts.filter((host) => !own.includes(host) && !isLoopback(host)).map((host) => [host]);
   return {
@@ -180,10 +254,16 @@ function deadAfterMsIn({ setting }: HadoopConfiguration): number {
   return Number.isFinite(deadAfterMs) ? deadAfterMs : hdfsSettings.deadAfterMs.default;
 }
 
-/** `file:///data/1/name,/data/2/name`; the transactions may have directories of their own. */
-function nameDirectoriesIn({ setting }: HadoopConfiguration): string {
-  const told = ["dfs.namenode.name.dir", "dfs.namenode.edits.dir"].flatMap((name) => listOf(setting(name) ?? ""));
-  return [...new Set(told.map((one) => one.replace(/^file:(?:\/\/)?/, "")))].join(",");
+/** `file:///data/1/name,[SSD]/data/2/name` */
+function listDirectories({ setting }: HadoopConfiguration, names: readonly string[]): string {
+  const paths = names.flatMap((name) => listOf(setting(name) ?? ""));
+  return [...new Set(paths.map((path) => path.replace(/^(?:\[\w+\]\s*)?(?:file:(?:\/\/)?)?/, "")))].join(",");
+}
+
+/** `104857600` or `100m` */
+function parseSize(text: string | null): number | null {
+  const [, amount, unit = ""] = /^(\d+)([kmgt]?)$/i.exec(text ?? "") ?? [];
+  return amount === undefined ? null : Number(amount) * 1024 ** ["", "k", "m", "g", "t"].indexOf(unit.toLowerCase());
 }
 
 interface Told {
@@ -220,7 +300,7 @@ type Listening = Pick<HdfsSite["settings"], "host" | "port" | "httpPort" | "name
 function listensAt(
   kind: DaemonKind,
   { setting }: HadoopConfiguration,
-  { nameNodes, journalNodes, isSecured, ports }: Layout,
+  { nameNodes, journalNodes, secondary, isSecured, ports }: Layout,
   own: readonly string[],
   node: string,
 ): Listening {
@@ -237,6 +317,14 @@ function listensAt(
         httpPort: nameNode?.web.port ?? 9870,
         name: addressText(rpc),
         nameNodeId,
+      };
+    case "secondarynamenode":
+      return {
+        host: dialled(secondary.host),
+        port: secondary.port,
+        httpPort: secondary.port,
+        name: `${node}:${secondary.port}`,
+        nameNodeId: "",
       };
     case "zkfc": {
       const port = Number(setting("dfs.ha.zkfc.port") ?? 8019);

@@ -6,6 +6,6 @@ import type { HdfsSnapshot } from "./snapshot";
 export function hdfsDrawing({ daemons }: HdfsSnapshot): Drawing {
   return {
     figures: ["hdfs/figure.used", "hdfs/figure.lag", "hdfs/figure.stored"],
-    parts: daemonParts(serviceNames, daemons),
+    parts: daemonParts(serviceNames, daemons).filter(({ members }) => members.length > 0),
   };
 }

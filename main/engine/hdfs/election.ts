@@ -4,13 +4,18 @@ import { NotThere, ParseError, type Probes, type Reading, type Readings } from "
 import { decodeFields } from "../../probe/parse/protobuf";
 import { addressIn, listOf } from "../shared/hadoop/configuration";
 import type { Liveness } from "../shared/process-liveness";
+import {
+  classifyZooKeeper,
+  createZooKeeperProbe,
+  zooKeeperDeadlineMs,
+  type ZooKeeperState,
+} from "../shared/zookeeper-status";
 import type { HdfsSite } from "./settings";
 
 /** A server of ZooKeeper as the host of a failover controller meets it. */
 export interface ElectionServer {
   readonly name: string;
-  /** `out`: it says that it has no quorum, or nobody listens there. `unreached`: no connection came about, which proves nothing of the server. */
-  readonly state: "serving" | "out" | "unreached" | "unknown";
+  readonly state: ZooKeeperState;
   readonly answer: Reading<unknown>;
   /** The id of the NameNode whose controller holds the lock; empty where none does. */
   readonly lock: Reading<unknown>;
@@ -18,10 +23,7 @@ export interface ElectionServer {
   readonly lastActive: Reading<unknown>;
 }
 
-/** A server without power keeps every look waiting for so long. */
-const deadlineMs = 2_000;
-
-/** Asked from the controller's own host, so that they meet what it meets. `srvr` is the one word that needs no permission. */
+/** Asked from the controller's own host, so that they meet what it meets.  */
 export function electionProbes({ settings }: HdfsSite): Probes {
   const parent = `${settings.electionPath}/${settings.nameservice}`;
   const probes = listOf(settings.zooKeepers).flatMap((name, at) => {
@@ -29,10 +31,10 @@ export function electionProbes({ settings }: HdfsSite): Probes {
     const named = (znode: string): Probes[string] => ({
       ask: { kind: "znode", ...to, path: `${parent}/${znode}` },
       parse: parseLock,
-      deadlineMs,
+      deadlineMs: zooKeeperDeadlineMs,
     });
     return Object.entries<Probes[string]>({
-      [`serves${at}`]: { ask: { kind: "words", ...to, word: "srvr" }, parse: parseServes, deadlineMs, everyMs: 5_000 },
+      [`serves${at}`]: { ...createZooKeeperProbe(to.target), everyMs: 5_000 },
       [`lock${at}`]: { ...named("ActiveStandbyElectorLock"), everyMs: 10_000 },
       [`lastActive${at}`]: { ...named("ActiveBreadCrumb"), asked: "for-recoveries", isNeeded: isStopped },
     });
@@ -50,24 +52,8 @@ export function electionServers(
 ): readonly ElectionServer[] {
   return listOf(settings.zooKeepers).flatMap((name, at) => {
     const [answer, lock, lastActive] = ["serves", "lock", "lastActive"].map((probe) => readings[`${probe}${at}`]);
-    return answer && lock && lastActive ? [{ name, state: stateOf(answer), answer, lock, lastActive }] : [];
+    return answer && lock && lastActive ? [{ name, state: classifyZooKeeper(answer), answer, lock, lastActive }] : [];
   });
-}
-
-function stateOf(answer: Reading<unknown>): ElectionServer["state"] {
-  if (answer.kind === "value") return answer.value === true ? "serving" : "out";
-  const { code, facts } = answer.reason;
-  // An sshd that forbids the way there refuses too, in other words.
-  const refusal = code === "ssh/dial-refused" ? String(facts["problem"]) : "";
-  if (/Connection refused/.test(refusal)) return "out";
-  return code === "ssh/deadline" || /No route to host|unreachable|timed out/.test(refusal) ? "unreached" : "unknown";
-}
-
-/** `Mode: follower`, or `This ZooKeeper instance is not currently serving requests`. */
-function parseServes(text: string): boolean {
-  if (/^Mode: (?:leader|follower|observer|standalone)$/m.test(text)) return true;
-  if (/^Mode: read-only$|not currently serving requests/m.test(text)) return false;
-  throw new ParseError("whether ZooKeeper serves", text);
 }
 
 const noSuchZnode = -101;

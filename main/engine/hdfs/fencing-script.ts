@@ -1,6 +1,8 @@
 import { quote } from "../../ssh/quote";
+import { hostPath } from "../shared/control/container";
 import { listOf } from "../shared/hadoop/configuration";
 import { defineSiteFilter } from "../shared/hadoop/site-filter";
+import { controlOf } from "../shared/service-control";
 import type { HdfsSite } from "./settings";
 
 const wantedSettings = ["dfs.ha.fencing.*", "dfs.ha.automatic-failover.enabled*", "dfs.namenode.handler.count"];
@@ -24,7 +26,10 @@ const authorizedKeys = (account: string): string => `while IFS=: read -r name _ 
 done </etc/passwd`;
 
 /** By the shell's builtins alone, and without opening a private key. */
-export function fencingScript({ configurationDirectory, fencingKeys, account }: HdfsSite["settings"]): string {
+export function fencingScript(settings: HdfsSite["settings"]): string {
+  const { fencingKeys, account } = settings;
+  const configurationDirectory = hostPath(controlOf(settings.control), settings.configurationDirectory);
+  if (configurationDirectory === null) return "echo closed";
   const core = quote([`${configurationDirectory}/core-site.xml`]);
   const own = quote([`${configurationDirectory}/hdfs-site.xml`]);
   return `for key in /etc/ssh/ssh_host_*_key.pub; do [ ! -e "$key" ] || echo "key $key"; done

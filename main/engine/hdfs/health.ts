@@ -1,7 +1,9 @@
 import { sentence } from "../../../contract/sentence";
+import { adviseForTopology } from "../shared/hadoop/single-master";
 import { unknownAmong } from "../shared/member-process";
 import { whereDaemonPartlyRead, whereNotFound } from "../shared/hadoop/health";
 import { whoDiffersFromMost } from "../shared/member-rule";
+import { findForeignClusterId } from "./away";
 import { balancerRules } from "./health/balancers";
 import { handlersBusy } from "./health/handlers";
 import { heapShort } from "./health/heap";
@@ -16,6 +18,7 @@ import {
   ofFileSystem,
   type Rule,
 } from "./health/rules";
+import { serviceRules } from "./health/service";
 import { takeoverRules } from "./health/takeover";
 import { notFound, strangeNameNodes } from "./not-found";
 import { serviceNames } from "./settings";
@@ -31,6 +34,7 @@ import {
   journalsGone,
   journalsWritten,
   silentWatchMs,
+  hasSingleNameNode,
 } from "./snapshot";
 import { isAutomatic } from "./takeover";
 
@@ -50,7 +54,7 @@ function mayBeOff(state: string): boolean {
   return state === "Decommissioned" || state === inMaintenance;
 }
 
-export const hdfsHealth: readonly Rule[] = [
+const rules: readonly Rule[] = [
   {
     code: "hdfs/NoActiveNameNode",
     level: "critical",
@@ -189,7 +193,8 @@ export const hdfsHealth: readonly Rule[] = [
   each("hdfs/NameNodeStopped", "degraded", (daemon, snapshot) => {
     if (daemon.kind !== "namenode" || daemon.standing.kind !== "stopped" || hasNoImage(daemon)) return null;
     const active = names(activeAmong(snapshot));
-    return { of: "liveness", facts: { active, serving: active === "" ? "hdfs/none-seen-active" : "hdfs/active-now" } };
+    const serving = active === "" ? "hdfs/none-seen-active" : "hdfs/active-now";
+    return { of: "liveness", facts: { active, serving: hasSingleNameNode(snapshot) ? "hdfs/only-namenode" : serving } };
   }),
   each("hdfs/FailoverControllerStopped", "degraded", ({ kind, standing }, snapshot) =>
     // With automatic failover switched off it refuses to start.
@@ -199,8 +204,10 @@ export const hdfsHealth: readonly Rule[] = [
     kind === "journalnode" && standing.kind === "stopped" ? { of: "liveness" } : null,
   ),
   each("hdfs/JournalEmpty", "degraded", (daemon) => (daemon.kind === "journalnode" && isEmptied(daemon) ? {} : null)),
-  each("hdfs/DataNodeStopped", "degraded", ({ kind, standing, member }, snapshot) => {
-    if (kind !== "datanode" || standing.kind !== "stopped") return null;
+  each("hdfs/DataNodeStopped", "degraded", (daemon, snapshot) => {
+    const { kind, standing, member } = daemon;
+    if (kind !== "datanode" || standing.kind !== "stopped" || findForeignClusterId(snapshot, daemon) !== null)
+      return null;
     const isMeant = fileSystemOf(snapshot)?.dataNodes.some(
       (one) => mayBeOff(one.state) && dataNodeMember(snapshot, one) === member,
     );
@@ -225,8 +232,10 @@ export const hdfsHealth: readonly Rule[] = [
   whereDaemonPartlyRead(
     "hdfs",
     ({ nameNodes }) => nameNodes,
-    ({ fencing, readiness }) => [fencing, readiness],
+    // Without high availability no verdict depends on the failover settings.
+    ({ site, fencing, readiness }) => (site.settings.nameNodeId === "" ? [] : [fencing, readiness]),
   ),
+  ...serviceRules,
   handlersBusy,
   heapShort,
   ...takeoverRules,
@@ -238,3 +247,5 @@ export const hdfsHealth: readonly Rule[] = [
   }),
   keepsRestarting,
 ];
+
+export const hdfsHealth = rules.map((rule) => adviseForTopology(rule, hasSingleNameNode));

@@ -13,6 +13,7 @@ import {
   replicationOf,
   type HdfsSnapshot,
   type NameNode,
+  hasSingleNameNode,
 } from "./snapshot";
 import { losesElectionWith, needsOthersHost } from "./takeover";
 import { fewestReplicas, mayMissHeir, takesOver } from "./tolerance";
@@ -37,7 +38,12 @@ export function hdfsIfGone(snapshot: HdfsSnapshot, ended: ReadonlySet<string>): 
     outcome && { level: "watch", outcome },
   );
   return [
-    ...ofNameNodes,
+    ...(hasSingleNameNode(snapshot)
+      ? [{ member: active.member, level: "critical", outcome: sentence("hdfs/gone.only-namenode") } as const]
+      : ofNameNodes),
+    ...snapshot.daemons
+      .filter(({ kind, standing }) => kind === "secondarynamenode" && standing.kind === "running")
+      .map(({ member }) => ({ member, level: "ok", outcome: sentence("hdfs/gone.no-checkpoints") }) as const),
     ...ofControllers(snapshot, ofNameNodes),
     ...ofJournals(snapshot, ended),
     ...ofDataNodes(snapshot, view, ended),

@@ -21,6 +21,7 @@ import { hdfsJudges } from "./recovery/conditions";
 import { emptyDataNode, returnDataNode } from "./recovery/decommission";
 import { startDiskBalancer, stopDiskBalancer } from "./recovery/disk-balancer";
 import { failover } from "./recovery/failover";
+import { limitInFederation } from "./recovery/federation";
 import { renewJournal, rollEdits } from "./recovery/journals";
 import { refreshNodes } from "./recovery/refresh-nodes";
 import { restartDaemon } from "./recovery/restart";
@@ -32,13 +33,15 @@ import { hdfsSettings } from "./settings";
 import { snapshotHdfs } from "./snapshot";
 import { hdfsIfGone } from "./if-gone";
 import { hdfsTolerance } from "./tolerance";
+import { hdfsVersions } from "./versions";
 
-/** HDFS 3 with two or more NameNodes, over its daemons' beans and Hadoop's own protocol; no JVM is started. */
+/** HDFS with or without high availability, over its daemons' beans and Hadoop's own protocol; no JVM is started. */
 export const hdfs = defineEngine({
   id: "hdfs",
   settings: hdfsSettings,
   messages: withSharedMessages("hdfs", { en, "zh-CN": zhCN }, hadoopMessages),
   discovery: hdfsDiscovery,
+  versions: hdfsVersions,
   probes: hdfsProbes,
   snapshot: snapshotHdfs,
   members: hdfsMembers,
@@ -70,7 +73,9 @@ export const hdfs = defineEngine({
     startDiskBalancer,
     stopDiskBalancer,
     checkFiles,
-  ].map(ticketsFirst),
+  ]
+    .map(limitInFederation)
+    .map(ticketsFirst),
   preflight: hdfsPreflight,
   judge: checkBy(hdfsJudges),
 });

@@ -1,6 +1,7 @@
 import { sentence } from "../../../contract/sentence";
 import type { JsonObject } from "../../probe/parse/json";
 import { parseJsonObject } from "../../probe/parse/json";
+import { readOptional } from "../../probe/parse/optional";
 import { NotThere } from "../../probe/probe";
 import { parseBeans } from "../shared/hadoop/beans";
 
@@ -18,7 +19,8 @@ export interface JournalView {
   readonly clusterId: string;
   /** Null where it keeps several journals, which it does not tell apart. */
   readonly mark: JournalMark | null;
-  readonly version: string;
+  /** Reported since 3.3. */
+  readonly version: string | null;
   readonly transaction: number;
   /** Transactions that it was given since it was started: until the next segment begins it is given none. */
   readonly taken: number;
@@ -26,7 +28,7 @@ export interface JournalView {
   readonly lag: number;
   /** The epoch it has promised to the newest writer; who comes with an older one is refused. */
   readonly epoch: number;
-  readonly syncMs: number;
+  readonly syncMs: number | null;
 }
 
 const what = "what the JournalNode tells";
@@ -41,12 +43,12 @@ export function parseJournal(name: string): (text: string) => JournalView {
     return {
       clusterId: info.texts("ClusterIds")[0] ?? "",
       mark: marks.length === 1 ? (marks[0] ?? null) : null,
-      version: info.text("Version").split(",")[0] ?? "",
+      version: info.textOrNull("Version")?.split(",")[0] ?? null,
       transaction: journal.count("LastWrittenTxId"),
       taken: journal.count("TxnsWritten"),
       lag: journal.count("CurrentLagTxns"),
       epoch: journal.count("LastPromisedEpoch"),
-      syncMs: journal.number("Syncs60s99thPercentileLatencyMicros") / 1000,
+      syncMs: readOptional(() => journal.number("Syncs60s99thPercentileLatencyMicros") / 1000),
     };
   };
 }

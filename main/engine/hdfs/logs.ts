@@ -5,6 +5,13 @@ import type { hdfsSettings } from "./settings";
 export const hdfsLogs: EngineLogs<typeof hdfsSettings> = {
   ...hadoopLogs,
   patterns: [
+    { code: "hdfs/log.cluster-id-mismatch", level: "critical", pattern: /Incompatible (?:clusterIDs|namespaceIDs)/ },
+    {
+      code: "hdfs/log.not-formatted",
+      level: "critical",
+      pattern: /NameNode is not formatted|storage directory does not exist or is not accessible/,
+    },
+    { code: "hdfs/log.port-in-use", level: "critical", pattern: /java\.net\.BindException/ },
     { code: "hdfs/log.fencing-failed", level: "critical", pattern: /Unable to fence service by any configured method/ },
     {
       code: "hdfs/log.journals-lost",
@@ -16,7 +23,7 @@ export const hdfsLogs: EngineLogs<typeof hdfsSettings> = {
     {
       code: "hdfs/log.no-replicas",
       level: "degraded",
-      pattern: /could only be written to \d+ of the \d+ minReplication/,
+      pattern: /could only be (?:written to \d+ of the \d+|replicated to \d+ nodes instead of) minReplication/,
     },
     { code: "hdfs/log.volume-failed", level: "degraded", pattern: /Removing (?:failed )?volumes?\b|failed volumes?:/i },
     {

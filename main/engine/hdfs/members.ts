@@ -5,6 +5,7 @@ import type { EngineMember } from "../engine";
 import { figureOf, known, nothing, type NothingOfTheKind } from "../shared/figure-of";
 import { callFigures } from "../shared/hadoop/call-figures";
 import { daemonRole } from "../shared/hadoop/standing";
+import { orNotReported } from "../shared/not-reported";
 import { notableRise } from "../shared/notable-rise";
 import { isKeyListed, usesSsh, type Fencing } from "./fencing";
 import { pointsOff, volumesOf } from "./fullness";
@@ -55,6 +56,14 @@ function figuresOf(daemon: AnyDaemon, nameNodes: readonly NameNode[]): readonly 
       return [service, ...nameNodeFigures(daemon, nameNodes)];
     case "zkfc":
       return [service];
+    case "secondarynamenode":
+      return [
+        service,
+        {
+          name: "hdfs/figure.version",
+          figure: figureOf(daemon.answer, "text", ({ version }) => orNotReported(version)),
+        },
+      ];
     case "journalnode":
       return [service, ...journalFigures(daemon)];
     case "datanode":
@@ -70,7 +79,7 @@ function nameNodeFigures(nameNode: NameNode, all: readonly NameNode[]): readonly
   });
   return [
     said("transaction", "count", ({ transaction }) => transaction),
-    said("files", "count", ({ files }) => files),
+    said("files", "count", ({ files }) => orNotReported(files)),
     said("blocks", "count", ({ blocks }) => blocks.total),
     said("misplaced", "count", ({ blocks }) => blocks.misplaced ?? sentence("hdfs/misplaced-uncounted")),
     {
@@ -81,11 +90,11 @@ function nameNodeFigures(nameNode: NameNode, all: readonly NameNode[]): readonly
       ),
     },
     said("safeMode", "flag", ({ safeMode }) => safeMode !== ""),
-    said("heap", "ratio", ({ heap }) => heap.usedBytes / heap.maxBytes),
+    said("heap", "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
     ...callFigures("hdfs", answer),
     said("handlersUsed", "ratio", (view) => handlersUsed(nameNode, view)),
     said("checkpointAt", "instant", ({ checkpointAt }) => checkpointAt),
-    said("startedAt", "instant", ({ startedAt }) => startedAt),
+    said("startedAt", "instant", ({ startedAt }) => orNotReported(startedAt)),
     {
       name: "hdfs/figure.fencing",
       figure: figureOf(fencing, "text", ({ methods }) =>
@@ -101,7 +110,7 @@ function nameNodeFigures(nameNode: NameNode, all: readonly NameNode[]): readonly
         ),
       ),
     },
-    said("version", "text", ({ version }) => version),
+    said("version", "text", ({ version }) => orNotReported(version)),
   ];
 }
 
@@ -126,9 +135,9 @@ function journalFigures({ answer }: JournalNode): readonly NamedFigure[] {
     {
       name: "hdfs/figure.sync",
       notableRise: notableRise.writeMs,
-      figure: figureOf(answer, "duration", ({ syncMs }) => syncMs),
+      figure: figureOf(answer, "duration", ({ syncMs }) => orNotReported(syncMs)),
     },
-    { name: "hdfs/figure.version", figure: figureOf(answer, "text", ({ version }) => version) },
+    { name: "hdfs/figure.version", figure: figureOf(answer, "text", ({ version }) => orNotReported(version)) },
   ];
 }
 
@@ -146,7 +155,7 @@ function dataNodeFigures(dataNode: DataNode): readonly NamedFigure[] {
     },
     { name: "hdfs/figure.volumesOff", figure: figureOf(answer, "ratio", () => pointsOff(volumesOf(dataNode)) / 100) },
     { name: "hdfs/figure.failedVolumes", figure: figureOf(answer, "count", (view) => view.failedVolumes.length) },
-    { name: "hdfs/figure.transfers", figure: figureOf(answer, "count", ({ transfers }) => transfers) },
-    { name: "hdfs/figure.version", figure: figureOf(answer, "text", ({ version }) => version) },
+    { name: "hdfs/figure.transfers", figure: figureOf(answer, "count", ({ transfers }) => orNotReported(transfers)) },
+    { name: "hdfs/figure.version", figure: figureOf(answer, "text", ({ version }) => orNotReported(version)) },
   ];
 }

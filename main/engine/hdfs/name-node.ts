@@ -1,5 +1,6 @@
 import { sentence } from "../../../contract/sentence";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { readOptional } from "../../probe/parse/optional";
 import { NotThere } from "../../probe/probe";
 import { loadIn, parseBeans, type Load } from "../shared/hadoop/beans";
 
@@ -10,13 +11,15 @@ export interface NameNodeView extends Load {
   readonly clusterId: string;
   /** As every DataNode names the directory of this file system, `BP-1671916698-127.0.0.1-1798029659402`. */
   readonly blockPoolId: string;
-  readonly version: string;
+  readonly version: string | null;
   /** What it says of its safe mode; empty where it is in none. */
   readonly safeMode: string;
   /** Blocks that were deleted since an upgrade began are kept until somebody ends it. */
   readonly isUpgradeOpen: boolean;
-  readonly startedAt: number;
+  readonly startedAt: number | null;
   readonly checkpointAt: number;
+  /** What its next start has to replay. */
+  readonly uncheckpointedTransactions: number | null;
   /** The last transaction it wrote, or took over from the JournalNodes. */
   readonly transaction: number;
   /** Of a standby, since it last took some over. */
@@ -29,7 +32,9 @@ export interface NameNodeView extends Load {
   readonly ports: readonly RpcPort[];
   /** How much of the last minute went to garbage collection; null where it does not measure that. */
   readonly pausedRatio: number | null;
-  readonly files: number;
+  readonly files: number | null;
+  /** Data and parity blocks of each enabled erasure coding policy; empty if no file is erasure coded. */
+  readonly erasureCoding: readonly { readonly data: number; readonly parity: number }[];
   readonly blocks: {
     readonly total: number;
     readonly missing: number;
@@ -38,7 +43,9 @@ export interface NameNodeView extends Load {
     readonly corrupt: number;
     /** Fewer replicas than they should have. */
     readonly lowRedundancy: number;
-    /** One replica left, or none beside those on DataNodes that are being emptied. */
+    /** Scheduled for copying. They have left `lowRedundancy` although the new replicas do not exist yet. */
+    readonly pending: number;
+    /** Blocks and erasure-coded groups that cannot lose another DataNode. Replicas on decommissioning DataNodes do not count. */
     readonly lastReplica: number;
     /** Enough replicas in too few racks; null where they are only counted among those with too few (3.4.3). */
     readonly misplaced: number | null;
@@ -72,7 +79,7 @@ export interface ListedDataNode {
   readonly silentMs: number;
   /** `In Service`, `Decommission In Progress`, `Decommissioned`, `In Maintenance` … */
   readonly state: string;
-  /** Null of one that is dead. */
+  /** Null if it is dead, or reports unusable figures. */
   readonly space: {
     readonly capacityBytes: number;
     readonly usedBytes: number;
@@ -96,17 +103,21 @@ export function parseNameNode(text: string): NameNodeView {
   const [info, system, status] = [bean("NameNodeInfo"), bean("FSNamesystem"), bean("NameNodeStatus")];
   const load = loadIn(beans);
   if (info === null || system === null || status === null || load === null || load.calls === null)
-    throw new NotThere(sentence("hdfs/starting", { done: bean("StartupProgress")?.number("PercentComplete") ?? 0 }));
+    throw new NotThere(
+      sentence("hdfs/starting", { done: readOptional(() => bean("StartupProgress")?.number("PercentComplete")) ?? 0 }),
+    );
   const inner = (name: string): JsonObject => parseJsonObject(`${what}: ${name}`, info.text(name));
   return {
     state: status.text("State"),
     clusterId: info.text("ClusterId"),
     blockPoolId: info.text("BlockPoolId"),
-    version: info.text("SoftwareVersion"),
+    version: info.textOrNull("SoftwareVersion") ?? info.textOrNull("Version")?.split(",")[0] ?? null,
     safeMode: info.text("Safemode"),
     isUpgradeOpen: isUpgradeOpenIn(info),
-    startedAt: info.count("NNStartedTimeInMillis"),
+    startedAt: info.countOrNull("NNStartedTimeInMillis"),
     checkpointAt: system.count("LastCheckpointTime"),
+    uncheckpointedTransactions: readOptional(() => system.count("TransactionsSinceLastCheckpoint")),
+    erasureCoding: listErasurePolicies(bean("ECBlockGroupsState")),
     transaction: inner("JournalTransactionInfo").count("LastAppliedOrWrittenTxId"),
     writtenJournals: beansLike("IPCLoggerChannel-").filter(
       (one) => one.textOrNull("tag.IsOutOfSync") === "false" && one.countOrZero("LagTimeMillis") < mostJournalLagMs,
@@ -116,11 +127,11 @@ export function parseNameNode(text: string): NameNodeView {
       (sum, one) => sum + one.countOrZero("RollEditsNumOps"),
       0,
     ),
-    ports: beansLike("RpcActivityForPort").map(portIn),
+    ports: beansLike("RpcActivityForPort").flatMap((port) => readOptional(() => portIn(port)) ?? []),
     pausedRatio: pausedIn(bean("JvmMetrics")),
-    files: system.count("FilesTotal"),
+    files: system.countOrNull("FilesTotal"),
     blocks: blocksIn(info, system, bean("ReplicatedBlocksState")),
-    corruptFiles: filesIn(info.text("CorruptFiles")),
+    corruptFiles: filesIn(info.textOrNull("CorruptFiles") ?? "[]"),
     capacity: {
       totalBytes: system.count("CapacityTotal"),
       usedBytes: system.count("CapacityUsed"),
@@ -142,10 +153,23 @@ function blocksIn(info: JsonObject, system: JsonObject, replicated: JsonObject |
     missing: system.count("MissingBlocks"),
     unreported: Number(/needs additional (\d{1,15}) blocks/.exec(info.text("Safemode"))?.[1] ?? 0),
     corrupt: system.count("CorruptBlocks"),
-    lowRedundancy: system.count("UnderReplicatedBlocks"),
-    lastReplica: system.countOrZero("HighestPriorityLowRedundancyReplicatedBlocks"),
+    lowRedundancy: system.countOrNull("UnderReplicatedBlocks") ?? system.count("LowRedundancyBlocks"),
+    pending: system.countOrNull("PendingReconstructionBlocks") ?? system.count("PendingReplicationBlocks"),
+    lastReplica:
+      system.countOrZero("HighestPriorityLowRedundancyReplicatedBlocks") +
+      system.countOrZero("HighestPriorityLowRedundancyECBlocks"),
     misplaced: replicated?.has("BadlyDistributedBlocks") === true ? replicated.count("BadlyDistributedBlocks") : null,
   };
+}
+
+/** `"TotalECBlockGroups" : 12, "EnabledEcPolicies" : "RS-6-3-1024k, XOR-2-1-1024k"`. Without that list, Hadoop's default policy is assumed. */
+function listErasurePolicies(groups: JsonObject | null): NameNodeView["erasureCoding"] {
+  if (groups === null || groups.countOrZero("TotalECBlockGroups") === 0) return [];
+  const policies = groups.textOrNull("EnabledEcPolicies") ?? "RS-6-3-1024k";
+  return [...policies.matchAll(/-(\d+)-(\d+)-\d+k/g)].map(([, data, parity]) => ({
+    data: Number(data),
+    parity: Number(parity),
+  }));
 }
 
 /** A rolling upgrade is told apart from one for which all were stopped. */
@@ -155,7 +179,7 @@ function isUpgradeOpenIn(info: JsonObject): boolean {
 }
 
 function pausedIn(memory: JsonObject | null): number | null {
-  return memory?.has("GcTimePercentage") === true ? memory.count("GcTimePercentage") / 100 : null;
+  return memory === null ? null : readOptional(() => memory.count("GcTimePercentage") / 100);
 }
 
 function portIn(bean: JsonObject): RpcPort {
@@ -188,19 +212,25 @@ function listed(nodes: JsonObject, isDead: boolean, emptying: JsonObject): reado
     const node = nodes.object(name);
     return {
       name,
-      address: node.text("xferaddr"),
+      address: node.textOrNull("xferaddr") ?? name,
       rack: node.textOrNull("location") ?? "",
       isDead,
       silentMs: node.count("lastContact") * 1000,
-      state: node.text("adminState"),
+      // Hadoop 2 has only this flag for a dead DataNode.
+      state:
+        isDead && !node.has("adminState")
+          ? node.flag("decommissioned")
+            ? "Decommissioned"
+            : "In Service"
+          : node.text("adminState"),
       space: isDead
         ? null
-        : {
+        : readOptional(() => ({
             capacityBytes: node.count("capacity"),
             usedBytes: node.count("usedSpace"),
             remainingBytes: node.count("remaining"),
-          },
-      blocks: isDead ? null : node.count("numBlocks"),
+          })),
+      blocks: isDead ? null : readOptional(() => node.count("numBlocks")),
       blocksToCopy: emptying.names().includes(name) ? emptying.object(name).count("underReplicatedBlocks") : 0,
       failedVolumes: node.countOrZero("volfails"),
     };

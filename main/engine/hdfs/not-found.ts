@@ -4,13 +4,17 @@ import { controllerOf, isAt, journalCount, silentWatchMs, type HdfsSnapshot } fr
 /** NameNodes that DataNodes report to and that are not in the inventory, by their addresses. */
 export function strangeNameNodes({ nameNodes, dataNodes }: HdfsSnapshot, isActive: boolean): readonly string[] {
   const told = dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodes : []));
-  const others = new Set(told.map(({ address }) => address));
+  const others = new Set(
+    dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodeAddresses : [])),
+  );
   // As many as are known are the same ones, known by other names.
   if (others.size <= nameNodes.length) return [];
   return [...others].filter(
     (address) =>
       !nameNodes.some(({ site }) => isAt(site, address)) &&
+      // Before 3.3.5 DataNodes do not report which NameNode is active, so any may be.
       (!isActive ||
+        !told.some((one) => one.address === address) ||
         told.some((one) => one.address === address && one.state === "active" && one.silentMs < silentWatchMs)),
   );
 }

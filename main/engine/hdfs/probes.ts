@@ -3,7 +3,7 @@ import { parseHttpAnswer } from "../../probe/parse/http-answer";
 import { parseJsonObject } from "../../probe/parse/json";
 import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
 import { beansCall } from "../shared/hadoop/beans";
-import { listOf } from "../shared/hadoop/configuration";
+import { listOf, addressIn } from "../shared/hadoop/configuration";
 import { connectionsProbe } from "../shared/hadoop/connections";
 import { excludeFileProbe } from "../shared/hadoop/exclude-file";
 import { keeperProbe, type Keeper } from "../shared/keeper";
@@ -16,7 +16,9 @@ import { electionProbes } from "./election";
 import { fencingProbe, type Fencing } from "./fencing";
 import { parseJournal, type JournalView } from "./journal-node";
 import { parseNameNode, type NameNodeView } from "./name-node";
+import { parseSecondary, type SecondaryView } from "./secondary";
 import { journalOf, kindOf, mainClasses, rpcLogin, webLogin, type HdfsSite } from "./settings";
+import { createFreeSpaceProbe, createStoredIdsProbe } from "./storage";
 
 /** What a NameNode says of whether it could take over; no bean has it. */
 export interface Readiness {
@@ -107,6 +109,9 @@ export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly balancer?: Probe<Liveness>;
   /** Bytes a second that a DataNode spends on it at most. */
   readonly bandwidth?: Probe<number>;
+  readonly freeBytes?: Probe<number>;
+  readonly storedIds?: Probe<readonly string[]>;
+  readonly secondary?: Probe<SecondaryView>;
   readonly journal?: Probe<JournalView>;
   readonly dataNode?: Probe<DataNodeView>;
 }
@@ -144,7 +149,7 @@ export function hdfsProbes(site: HdfsSite): HdfsProbes {
         }),
         fencing: fencingProbe(site),
         balancer: balancerProbe,
-        ...(site.settings.nameDirectories !== "" && { image: imageProbe(site) }),
+        ...(site.settings.nameDirectories !== "" && { image: imageProbe(site), freeBytes: createFreeSpaceProbe(site) }),
       };
     case "zkfc":
       return {
@@ -157,15 +162,28 @@ export function hdfsProbes(site: HdfsSite): HdfsProbes {
         zooKeepers: connectionsProbe("hdfs", site.settings.zooKeeperPort),
         ...electionProbes(site),
       };
+    case "secondarynamenode":
+      return { ...shared, secondary: beans(parseSecondary) };
     case "journalnode":
       return { ...shared, journal: beans(parseJournal(journalOf(site))) };
     case "datanode":
       return {
         ...shared,
-        dataNode: beans(parseDataNode),
+        dataNode: beans((text) => omitOtherNameservices(parseDataNode(text), site)),
+        ...(site.settings.dataDirectories !== "" && { storedIds: createStoredIdsProbe(site) }),
         ...(!site.settings.kerberos && { bandwidth: bandwidthProbe(site) }),
       };
   }
+}
+
+function omitOtherNameservices(view: DataNodeView, { settings }: HdfsSite): DataNodeView {
+  const others = listOf(settings.otherNameNodes).map((address) => addressIn(address, 0).host);
+  const isOwn = (address: string): boolean => !others.includes(addressIn(address, 0).host);
+  return {
+    ...view,
+    nameNodeAddresses: view.nameNodeAddresses.filter(isOwn),
+    nameNodes: view.nameNodes.filter(({ address }) => isOwn(address)),
+  };
 }
 
 function askedAsController<T>(site: HdfsSite, method: string, parse: (text: string) => T): Probe<T> {

@@ -8,6 +8,7 @@ export const mainClasses = {
   zkfc: "org.apache.hadoop.hdfs.tools.DFSZKFailoverController",
   journalnode: "org.apache.hadoop.hdfs.qjournal.server.JournalNode",
   datanode: "org.apache.hadoop.hdfs.server.datanode.DataNode",
+  secondarynamenode: "org.apache.hadoop.hdfs.server.namenode.SecondaryNameNode",
 } as const;
 export type DaemonKind = keyof typeof mainClasses;
 
@@ -17,11 +18,12 @@ export const serviceNames: Readonly<Record<DaemonKind, string>> = {
   zkfc: "ZKFC",
   journalnode: "JournalNode",
   datanode: "DataNode",
+  secondarynamenode: "SecondaryNameNode",
 };
 
 /** What is known of one daemon; discovery fills it in. */
 export const hdfsSettings = {
-  /** `namenode`, `zkfc`, `journalnode` or `datanode`. */
+  /** `namenode`, `zkfc`, `journalnode`, `datanode` or `secondarynamenode`. */
   kind: { kind: "text", default: null },
   /** Where it listens, as seen from its own host: a NameNode only at the address that its configuration names. */
   host: { kind: "text", default: "127.0.0.1" },
@@ -39,6 +41,8 @@ export const hdfsSettings = {
   journalNodes: { kind: "text", default: "" },
   /** What the JournalNodes call the journal of this file system; empty where that is the nameservice. */
   journal: { kind: "text", default: "" },
+  /** With federation, the NameNodes of the other nameservices, which share the DataNodes. */
+  otherNameNodes: { kind: "text", default: "" },
   /** Replicas of a block where its file asks for no other number. */
   replication: { kind: "number", default: 3 },
   /** The cluster wants Kerberos tickets. */
@@ -58,6 +62,10 @@ export const hdfsSettings = {
   excludeFile: { kind: "text", default: "" },
   /** Of a NameNode, where it keeps the names of all files, as `/data/1/name,/data/2/name`. */
   nameDirectories: { kind: "text", default: "" },
+  /** A NameNode with less free space enters safe mode. */
+  reservedBytes: { kind: "number", default: 104_857_600 },
+  /** Of a DataNode, where it stores blocks. */
+  dataDirectories: { kind: "text", default: "" },
   /** The command line of HDFS, as `/usr/bin/hdfs`. */
   tool: { kind: "text", default: "" },
   account: { kind: "text", default: "hdfs" },
@@ -69,7 +77,9 @@ export const hdfsSettings = {
 export type HdfsSite = Site<typeof hdfsSettings>;
 
 export function kindOf({ settings: { kind } }: HdfsSite): DaemonKind {
-  return kind === "namenode" || kind === "zkfc" || kind === "journalnode" ? kind : "datanode";
+  return kind === "namenode" || kind === "zkfc" || kind === "journalnode" || kind === "secondarynamenode"
+    ? kind
+    : "datanode";
 }
 
 export function journalOf({ settings: { journal, nameservice } }: HdfsSite): string {

@@ -12,6 +12,7 @@ import type { Fencing } from "./fencing";
 import type { JournalView } from "./journal-node";
 import type { ListedDataNode, NameNodeView } from "./name-node";
 import { whyUnfit, type HdfsProbes, type Readiness } from "./probes";
+import type { SecondaryView } from "./secondary";
 import { kindOf, type DaemonKind, type HdfsSite, type hdfsSettings } from "./settings";
 
 type Daemon = AnyHadoopDaemon<HdfsSite>;
@@ -29,6 +30,8 @@ export interface NameNode extends Daemon {
   /** Whether it has an image of the file system; null where its directories are not known. */
   readonly image: Reading<boolean> | null;
   readonly balancer: Reading<Liveness>;
+  /** Null if its directories are not known. */
+  readonly freeBytes: Reading<number> | null;
 }
 export interface Controller extends Daemon {
   readonly kind: "zkfc";
@@ -47,8 +50,14 @@ export interface DataNode extends Daemon {
   readonly answer: Reading<DataNodeView>;
   /** Null where it takes a ticket to ask. */
   readonly bandwidth: Reading<number> | null;
+  /** Null if its directories are not known. */
+  readonly storedIds: Reading<readonly string[]> | null;
 }
-export type AnyDaemon = NameNode | Controller | JournalNode | DataNode;
+export interface Secondary extends Daemon {
+  readonly kind: "secondarynamenode";
+  readonly answer: Reading<SecondaryView>;
+}
+export type AnyDaemon = NameNode | Controller | JournalNode | DataNode | Secondary;
 
 export interface HdfsSnapshot {
   /** In the order of the inventory. */
@@ -90,8 +99,8 @@ function daemonOf(read: Readings, all: readonly Readings[]): AnyDaemon {
   const { site, reachability, readings, previous } = read;
   const { nameNode, controller, journal, dataNode, liveness, activity, keeper, fencing, balancer } = readings;
   const { readiness = null, health = null, excluded = null, image = null } = readings;
-  const { zooKeepers = null, bandwidth = null } = readings;
-  const answer = nameNode ?? controller ?? journal ?? dataNode ?? liveness;
+  const { zooKeepers = null, bandwidth = null, freeBytes = null, storedIds = null, secondary } = readings;
+  const answer = nameNode ?? controller ?? journal ?? dataNode ?? secondary ?? liveness;
   const state = stateIn(answer) ?? (readiness?.kind === "value" ? readiness.value.state : null);
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: receiversOf(read, all) };
   const daemon = {
@@ -115,9 +124,11 @@ function daemonOf(read: Readings, all: readonly Readings[]): AnyDaemon {
       fencing,
       image,
       balancer,
+      freeBytes,
     };
   if (journal !== undefined) return { ...daemon, kind: "journalnode", answer: journal };
-  if (dataNode !== undefined) return { ...daemon, kind: "datanode", answer: dataNode, bandwidth };
+  if (dataNode !== undefined) return { ...daemon, kind: "datanode", answer: dataNode, bandwidth, storedIds };
+  if (secondary !== undefined) return { ...daemon, kind: "secondarynamenode", answer: secondary };
   return {
     ...daemon,
     kind: "zkfc",
@@ -175,6 +186,11 @@ export function activeOf(snapshot: HdfsSnapshot): NameNode | null {
 export function fileSystemOf(snapshot: HdfsSnapshot): NameNodeView | null {
   const active = activeOf(snapshot);
   return active?.answer.kind === "value" ? active.answer.value : null;
+}
+
+/** The cluster has no high availability: only the NameNodes of an HA nameservice have IDs. */
+export function hasSingleNameNode({ nameNodes }: HdfsSnapshot): boolean {
+  return nameNodes.length === 1 && nameNodes[0]?.site.settings.nameNodeId === "";
 }
 
 /** Replicas that files ask for by default. */
@@ -242,14 +258,14 @@ export function journalsInSync({ journalNodes }: HdfsSnapshot): readonly Journal
 /** A standby has the log rolled every two minutes and reads it within another, also where nobody writes. */
 const followsWithinMs = 10 * 60_000;
 
-/** How far a standby is behind that has stopped following; null where it follows. */
+/** How far a standby or observer is behind that has stopped following; null where it follows. */
 export function lagOf(
   snapshot: HdfsSnapshot,
   { standing, answer }: NameNode,
 ): { readonly count: number; readonly ageMs: number } | null {
   const view = fileSystemOf(snapshot);
   // In safe mode no log is rolled.
-  if (view?.safeMode !== "" || standing.kind !== "standby" || answer.kind !== "value") return null;
+  if (view?.safeMode !== "" || !["standby", "observer"].includes(standing.kind) || answer.kind !== "value") return null;
   const [count, ageMs] = [view.transaction - answer.value.transaction, answer.value.sinceFollowedMs];
   // The open segment begins with a transaction of its own.
   return count > 1 && ageMs > followsWithinMs ? { count, ageMs } : null;

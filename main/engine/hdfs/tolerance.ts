@@ -1,7 +1,7 @@
 import { sentence } from "../../../contract/sentence";
 import type { Tolerance } from "../../../contract/tolerance";
 import { unknownAmong } from "../shared/member-process";
-import { dataNodesAway } from "./away";
+import { dataNodesAway, listServingDataNodes } from "./away";
 import type { NameNodeView } from "./name-node";
 import {
   activeOf,
@@ -19,7 +19,11 @@ import { hasNoZooKeeper, unfenced } from "./takeover";
 
 /** What may still fail before nobody serves, nothing can be written, or data are lost. */
 export function hdfsTolerance(snapshot: HdfsSnapshot): readonly Tolerance[] {
-  return [nameNodes(snapshot), journalNodes(snapshot), dataNodes(snapshot)];
+  return [
+    nameNodes(snapshot),
+    ...(journalQuorum(snapshot) === null ? [] : [journalNodes(snapshot)]),
+    dataNodes(snapshot),
+  ];
 }
 
 function nameNodes(snapshot: HdfsSnapshot): Tolerance {
@@ -67,17 +71,20 @@ function dataNodes(snapshot: HdfsSnapshot): Tolerance {
   const evidence = snapshot.nameNodes.map(({ answer }) => answer.evidence.id);
   const has = view === null || view.blocks.missing + view.blocks.unreported > 0 ? 0 : fewestReplicas(snapshot, view);
   // Where it counts none that is missing, and all may be away, nobody can tell.
-  const isOpen = view === null || (has < 1 && view.blocks.missing === 0);
+  const isOpen = view === null || (has < 1 && view.blocks.missing === 0 && listServingDataNodes(snapshot).length > 0);
   return counted("hdfs/tolerance.replicas", 1, isOpen ? null : has, evidence, { replication: replicationOf(snapshot) });
 }
 
 /** Of the worst block that can still be read, of files that ask for as many replicas as the configuration; some may ask for fewer. */
 export function fewestReplicas(snapshot: HdfsSnapshot, view: NameNodeView): number {
-  const { lastReplica, lowRedundancy, unreported } = view.blocks;
+  const { lastReplica, lowRedundancy, unreported, pending } = view.blocks;
   const replication = replicationOf(snapshot);
   // At least two are left of each, or it would be among the last replicas.
   const fewest = lowRedundancy > 0 ? Math.min(2, replication) : replication;
-  return (lastReplica + unreported > 0 ? 1 : fewest) - dataNodesAway(snapshot).counted.length;
+  const coded = view.erasureCoding.map(({ parity }) => parity + 1);
+  // The NameNode does not report how many replicas a pending block has.
+  const counted = lastReplica + unreported + pending > 0 ? 1 : Math.min(fewest, ...coded);
+  return Math.max(0, Math.min(counted - dataNodesAway(snapshot).counted.length, listServingDataNodes(snapshot).length));
 }
 
 function counted(

@@ -1,5 +1,6 @@
 import { sentence } from "../../../contract/sentence";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { requireField } from "../../probe/parse/optional";
 import { NotThere, ParseError } from "../../probe/probe";
 
 /** Throws NotThere for an error that the server answers. */
@@ -36,7 +37,7 @@ export interface Layout {
   readonly partitions: readonly Partition[];
 }
 
-const wantedOfPartition = { partitionIndex: {}, leaderId: {}, replicaNodes: {}, isrNodes: {} };
+const wantedOfPartition = { errorCode: {}, partitionIndex: {}, leaderId: {}, replicaNodes: {}, isrNodes: {} };
 export const wantedOfLayout = {
   errorCode: {},
   brokers: { nodeId: {}, host: {}, rack: {} },
@@ -60,6 +61,8 @@ export function parseLayout(text: string): Layout {
 
 function layoutFrom(text: string): Layout {
   const answer = answered("the partitions", text);
+  requireField("the partitions", answer, "brokers");
+  requireField("the partitions", answer, "topics");
   return {
     brokers: answer
       .objects("brokers")
@@ -76,19 +79,29 @@ function layoutFrom(text: string): Layout {
         // Each broker has an order of its own, and what they tell is compared; so is a plan with the same one made again.
         .sort(([one], [other]) => (one < other ? -1 : 1))
         .flatMap(([topic, found]) =>
-          found
+          requireField("a topic", found, "partitions")
             .objects("partitions")
             .map((partition) => ({
               topic,
               index: partition.count("partitionIndex"),
-              leader: partition.number("leaderId"),
-              replicas: partition.numbers("replicaNodes"),
-              inSync: partition.numbers("isrNodes"),
+              leader: readLeader(partition),
+              replicas: requireField("a partition", partition, "replicaNodes").numbers("replicaNodes"),
+              inSync: requireField("a partition", partition, "isrNodes").numbers("isrNodes"),
             }))
             .sort((one, other) => one.index - other.index),
         ),
     ),
   };
+}
+
+/** `LISTENER_NOT_FOUND` */
+const listenerNotFound = 72;
+
+/** Brokers that lack the caller's listener are left out of the answer and their partitions look leaderless, so none of it can be judged. */
+function readLeader(partition: JsonObject): number {
+  if (partition.has("errorCode") && partition.number("errorCode") === listenerNotFound)
+    throw new NotThere(sentence("kafka/listener-not-on-all"));
+  return partition.number("leaderId");
 }
 
 const isSameList = (one: readonly number[], other: readonly number[]): boolean =>
@@ -139,7 +152,7 @@ export function parseQuorum(text: string): Quorum {
   refuse(partition);
   if (partition.number("leaderId") < 0) throw new NotThere(sentence("kafka/not-leading"));
   const leader = partition.count("leaderId");
-  const voters = partition.objects("currentVoters");
+  const voters = requireField(what, partition, "currentVoters").objects("currentVoters");
   const caughtUp = (voter: JsonObject): number =>
     voter.has("lastCaughtUpTimestamp") ? voter.number("lastCaughtUpTimestamp") : -1;
   const now = Math.max(...voters.map(caughtUp));
@@ -262,30 +275,32 @@ const storageError = 56;
 
 /** `DescribeLogDirs`: `{"results":[{"errorCode":0,"logDir":"/var/lib/kafka/a","topics":[…],"totalBytes":…,"usableBytes":…}]}` */
 export function parseLogDirectories(text: string): readonly LogDirectory[] {
-  return answered("the log directories", text)
-    .objects("results")
-    .map((directory) => {
-      const hasFailed = directory.number("errorCode") === storageError;
-      if (!hasFailed) refuse(directory);
-      const total = directory.has("totalBytes") ? directory.number("totalBytes") : -1;
-      const sizes = new Map(
-        directory
-          .objects("topics")
-          .map((topic) => [
-            topic.text("name"),
-            new Map(
-              topic.objects("partitions").map((one) => [one.count("partitionIndex"), one.count("partitionSize")]),
-            ),
-          ]),
-      );
-      return {
-        path: directory.text("logDir"),
-        hasFailed,
-        usedBytes: [...sizes.values()].flatMap((own) => [...own.values()]).reduce((sum, size) => sum + size, 0),
-        sizes,
-        disk: total <= 0 ? null : { totalBytes: total, freeBytes: directory.number("usableBytes") },
-      };
-    });
+  const results = answered("the log directories", text).objects("results");
+  // Every broker has a directory. Before 3.2 a login without the right to describe them gets an empty list and no error.
+  if (results.length === 0) throw new NotThere(sentence("kafka/directories-denied"));
+  return results.map((directory) => {
+    const hasFailed = directory.number("errorCode") === storageError;
+    if (!hasFailed) refuse(directory);
+    const total = directory.has("totalBytes") ? directory.number("totalBytes") : -1;
+    const sizes = new Map(
+      directory
+        .objects("topics")
+        .map((topic) => [
+          topic.text("name"),
+          new Map(topic.objects("partitions").map((one) => [one.count("partitionIndex"), one.count("partitionSize")])),
+        ]),
+    );
+    return {
+      path: directory.text("logDir"),
+      hasFailed,
+      usedBytes: [...sizes.values()].flatMap((own) => [...own.values()]).reduce((sum, size) => sum + size, 0),
+      sizes,
+      disk:
+        total <= 0 || !directory.has("usableBytes")
+          ? null
+          : { totalBytes: total, freeBytes: directory.number("usableBytes") },
+    };
+  });
 }
 
 /** What a server tells of its cluster when it is asked whether it serves. */

@@ -3,13 +3,15 @@ import { parseJsonObject } from "../../probe/parse/json";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovered, Discovery, DiscoveryAsk, HostProcess } from "../engine";
 import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
+import { processPath } from "../shared/control/host-access";
 import { foundTogether } from "../shared/found-together";
+import { findSystemProperty, mapAddress, mapToHost } from "../shared/java-process";
 import { dialled, isLoopback } from "../shared/loopback";
+import { readAsOwner } from "../shared/read-as-owner";
 import { controlText } from "../shared/service-control";
 import { givenTls } from "../shared/tls";
+import { findKafkaControl, findStartScript, mainClass } from "./launch";
 import { callOf, type KafkaSite } from "./settings";
-
-const mainClass = "kafka.Kafka";
 
 /** No other entry leaves the host: the file holds the passwords of key stores and logins. */
 const wantedSettings = [
@@ -17,7 +19,7 @@ const wantedSettings = [
   "node.id",
   "broker.id",
   "listeners",
-  "advertised.listeners",
+
   "listener.security.protocol.map",
   "inter.broker.listener.name",
   "security.inter.broker.protocol",
@@ -30,9 +32,11 @@ const wantedSettings = [
   "port",
   "host.name",
   "zookeeper.connect",
+  "zookeeper.ssl.client.enable",
 ];
 
-const configureScript = `if [ -r "$1" ]; then ${buildPropertiesFilter("line", wantedSettings)} <"$1"; else echo closed; fi`;
+const configureScript = `if [ -r "$1" ]; then ${buildPropertiesFilter("line", wantedSettings)} <"$1"; else echo closed; fi
+[ ! -x "$2" ] || echo startable`;
 /** What the storage was formatted with. A failed directory has no readable file, so all of them are tried. */
 const storageScript = `for directory; do
   [ ! -r "$directory/meta.properties" ] || ${buildPropertiesFilter("meta", ["cluster.id", "node.id", "broker.id"])} <"$directory/meta.properties"
@@ -114,18 +118,24 @@ export const kafkaDiscovery: Discovery = {
 
 async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProcess): Promise<Discovered> {
   const given = process.argv[process.argv.indexOf(mainClass) + 1] ?? "";
-  const resolve = (path: string): string => (path.startsWith("/") ? path : `${process.workingDirectory}/${path}`);
-  const read = async (script: string, paths: readonly string[]): Promise<string> => {
-    const argv = ["/bin/sh", "-c", script, "sh", ...paths.map(resolve)] as const;
-    return (await access.run({ argv }, { deadlineMs: 15_000, maxBytes: 1 << 18 })).stdout;
-  };
-  const text = await read(configureScript, [given]);
-  const storage = await read(storageScript, listLogDirectories(parseConfigured(text, process.argv)));
-  const configured = parseConfigured(text + storage, process.argv);
+  const read = (script: string, paths: readonly string[], isComplete: (output: string) => boolean) =>
+    readAsOwner(
+      access,
+      process,
+      ["/bin/sh", "-c", script, "sh", ...paths.map((path) => processPath(process, path))],
+      isComplete,
+    );
   const { node } = access;
-  if (!configured.isWhole) return nobody(sentence("kafka/configuration-closed", { node }));
-  const settings = settingsOf(ask, process, configured, given);
-  const problems: Sentence[] = [];
+  const startScript = findStartScript(process);
+  const file = await read(configureScript, [given, startScript ?? ""], (output) => parseConfigured(output).isWhole);
+  if (!parseConfigured(file.text).isWhole)
+    return { members: [], peers: [], problems: [sentence("kafka/configuration-closed", { node }), ...file.problems] };
+  const directories = listLogDirectories(parseConfigured(file.text, process.argv));
+  const storage = await read(storageScript, directories, (output) => output !== "");
+  const configured = parseConfigured(file.text + storage.text, process.argv);
+  const control = findKafkaControl(process, /^startable$/m.test(file.text) ? startScript : null);
+  const settings = { ...settingsOf(ask, process, configured, given), control: controlText(control) };
+  const problems: Sentence[] = [...storage.problems];
   const neighbours = async (): Promise<readonly string[]> => {
     try {
       const call = callOf({ member: "", node, settings }, { request: "DescribeCluster", body: { endpointType: 1 } });
@@ -150,8 +160,6 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
   };
 }
 
-const nobody = (problem: Sentence): Discovered => ({ members: [], peers: [], problems: [problem] });
-
 /** `101@q1:9093,102@q2:9093`, or without the numbers where the quorum can change. */
 function controllersIn({ setting }: Configured): readonly string[] {
   const text = `${setting("controller.quorum.voters") ?? ""},${setting("controller.quorum.bootstrap.servers") ?? ""}`;
@@ -163,14 +171,17 @@ function settingsOf(
   process: HostProcess,
   configured: Configured,
   configFile: string,
-): KafkaSite["settings"] {
+): Omit<KafkaSite["settings"], "control"> {
   const { setting } = configured;
   const roles = (setting("process.roles") ?? "").split(",").map((role) => role.trim());
   const controllerNames = (setting("controller.listener.names") ?? "")
     .toUpperCase()
     .split(",")
     .map((name) => name.trim());
-  const all = listenersOf(configured);
+  const all = listenersOf(configured).map((listener) => ({
+    ...listener,
+    ...mapAddress(process, listener.host, listener.port),
+  }));
   const ofControllers = all.find(({ name }) => controllerNames.includes(name));
   // A listener without a login is preferred, then the inter-broker one: metadata omits brokers that lack the caller's listener.
   const interBroker = setting("inter.broker.listener.name") ?? setting("security.inter.broker.protocol") ?? "PLAINTEXT";
@@ -184,7 +195,8 @@ function settingsOf(
   const main = isBroker ? ofClients : ofControllers;
   const speaksTls = (listener: Listener | undefined): boolean => listener?.protocol.endsWith("SSL") ?? false;
   const wantsLogin = (listener: Listener | undefined): boolean => listener?.protocol.startsWith("SASL") ?? false;
-  const logs = process.argv.find((word) => word.startsWith("-Dkafka.logs.dir="))?.split("=")[1];
+  const logs = findSystemProperty(process, "kafka.logs.dir");
+  const metadataDirectory = setting("metadata.log.dir") ?? listLogDirectories(configured)[0] ?? "";
   return {
     host: main?.host ?? "127.0.0.1",
     port: main?.port ?? 9092,
@@ -193,16 +205,20 @@ function settingsOf(
     user: wantsLogin(main) ? ask.given.user : "",
     isBroker,
     usesZooKeeper,
+    zooKeepers:
+      usesZooKeeper && setting("zookeeper.ssl.client.enable")?.toLowerCase() !== "true"
+        ? (setting("zookeeper.connect") ?? "")
+        : "",
     controllerHost: ofControllers?.host ?? "127.0.0.1",
     controllerPort: roles.includes("controller") ? (ofControllers?.port ?? 0) : 0,
     controllerTls: speaksTls(ofControllers),
     controllerUser: isBroker && wantsLogin(ofControllers) ? ask.given.user : "",
     nodeId: Number(configured.nodeId ?? setting("node.id") ?? setting("broker.id") ?? -1),
     configFile,
-    logDirectories: isBroker ? listLogDirectories(configured).join(",") : "",
-    dataDirectory: setting("metadata.log.dir") ?? listLogDirectories(configured)[0] ?? "",
+    logDirectories: isBroker ? mapToHost(process, listLogDirectories(configured).join(",")) : "",
+    dataDirectory: mapToHost(process, metadataDirectory) || metadataDirectory,
     account: process.account === "" ? "kafka" : process.account,
-    control: controlText(process.service),
-    logFile: logs === undefined ? "" : `${logs}/server.log`,
+
+    logFile: logs === undefined ? "" : mapToHost(process, `${logs}/server.log`),
   };
 }

@@ -12,7 +12,7 @@ export interface ListedGroup {
 export function parseGroups(text: string): readonly ListedGroup[] {
   return answered("the consumer groups", text)
     .objects("groups")
-    .map((group) => ({ name: group.text("groupId"), state: group.text("groupState") }));
+    .map((group) => ({ name: group.text("groupId"), state: group.textOrNull("groupState") ?? "Unknown" }));
 }
 
 /** Offsets by `topic-index`. */
@@ -33,16 +33,31 @@ function offsetsOf(topics: readonly JsonObject[], offsetName: string): Offsets {
   );
 }
 
-/** `OffsetFetch`: up to where each group has read; null for one that this broker does not tell of now. */
-export function parseCommitted(text: string): ReadonlyMap<string, Offsets | null> {
-  return new Map(
-    answered("up to where the groups have read", text)
-      .objects("groups")
-      .map((group) => [
-        group.text("groupId"),
-        group.number("errorCode") === 0 ? offsetsOf(group.objects("topics"), "committedOffset") : null,
-      ]),
+/** By group, its committed offsets; null for a group that this broker does not report now. */
+export interface Committed extends ReadonlyMap<string, Offsets | null> {
+  /** Groups that the login may list but not describe. */
+  readonly denied: readonly string[];
+}
+
+/** `GROUP_AUTHORIZATION_FAILED` */
+const groupDenied = 30;
+
+/** `OffsetFetch`, in the form of version 8; older versions are converted to it. */
+export function parseCommitted(text: string): Committed {
+  const what = "the committed offsets";
+  const answer = answered(what, text);
+  if (!answer.has("groups")) throw new ParseError(what, text);
+  const groups = answer.objects("groups");
+  const offsets = new Map(
+    groups.map((group) => [
+      group.text("groupId"),
+      group.number("errorCode") === 0 ? offsetsOf(group.objects("topics"), "committedOffset") : null,
+    ]),
   );
+  const denied = groups
+    .filter((group) => group.number("errorCode") === groupDenied)
+    .map((group) => group.text("groupId"));
+  return Object.assign(offsets, { denied });
 }
 
 /** `ListOffsets`: behind the last message of each partition that the broker leads. */

@@ -6,6 +6,7 @@ import { ofEachMember, wherePartlyRead, whoDiffersFromMost } from "../shared/mem
 import { nameOfPartition } from "./answers";
 import { failedOn } from "./directories";
 import { groupRules } from "./health/groups";
+import { serviceRules } from "./health/service";
 import { setupRules } from "./health/setup";
 import type { JudgedPartition } from "./partitions";
 import { fullShare } from "./placement";
@@ -55,14 +56,19 @@ export const kafkaHealth: readonly Rule[] = [
     explains: ofMembers,
     find: (snapshot) => {
       const controllers = controllersOf(snapshot);
-      if (snapshot.quorum !== null || controllers.length === 0) return [];
+      // A leader keeps its role for some seconds after it has lost its majority, and before 3.7 for ever.
+      const voters = snapshot.quorum?.voters ?? [];
+      const hasMajority =
+        snapshot.quorum !== null &&
+        (voters.length === 0 || voters.filter(({ id }) => !snapshot.gone.has(id)).length * 2 > voters.length);
+      if (hasMajority || controllers.length === 0) return [];
       const gone = controllers.filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung");
       const seen = {
         subject: cluster,
         facts: { controllers: controllers.length, gone: names(gone) },
         evidence: controllers.map(({ quorum }) => quorum.evidence.id),
       };
-      const unread = mayLead(snapshot);
+      const unread = snapshot.quorum === null ? mayLead(snapshot) : [];
       return unread.length === 0
         ? [seen]
         : [{ ...seen, cannotTell: sentence("kafka/controllers-unread", { members: unread.join(", ") }) }];
@@ -92,7 +98,7 @@ export const kafkaHealth: readonly Rule[] = [
             },
           ],
   },
-  ofPartitions("kafka/PartitionsOffline", "critical", ({ partitions }) => partitions.filter(isOffline), [
+  ofPartitions("kafka/PartitionsOffline", "critical", listOfflinePartitions, [
     "kafka/HasLastCopies",
     ...ofMembers,
     "kafka/PartitionsLackReplicas",
@@ -168,7 +174,11 @@ export const kafkaHealth: readonly Rule[] = [
     find: (snapshot) => {
       const voters = snapshot.quorum?.voters ?? [];
       const close = new Set(kafkaVoting.inSync(snapshot).map(({ member }) => member));
-      const behind = voters.map(({ id }) => nameOf(snapshot, id)).filter((name) => !close.has(name));
+      // Before 3.3 the lag of a voter is not reported.
+      const behind = voters
+        .filter(({ id, behindMs }) => behindMs !== null || snapshot.gone.has(id))
+        .map(({ id }) => nameOf(snapshot, id))
+        .filter((name) => !close.has(name));
       if (behind.length === 0) return [];
       const evidence = quorumEvidence(snapshot);
       return [{ subject: cluster, facts: { members: behind.join(", "), voters: voters.length }, evidence }];
@@ -210,6 +220,7 @@ export const kafkaHealth: readonly Rule[] = [
     const { openFiles, maxFiles } = usage.value;
     return openFiles < filesWatchShare * maxFiles ? null : { facts: { openFiles, maxFiles }, of: "usage" };
   }),
+  ...serviceRules,
   ...setupRules,
   ...groupRules,
   each("kafka/KeepsRestarting", "degraded", (server) => (server.keepsRestarting ? { of: "liveness" } : null)),
@@ -217,4 +228,9 @@ export const kafkaHealth: readonly Rule[] = [
 
 function isOffline({ leader }: JudgedPartition): boolean {
   return leader < 0;
+}
+
+/** Without ZooKeeper no new leader is elected, and the metadata go on naming one that is down. */
+function listOfflinePartitions({ partitions, gone, zooKeeperOutage }: KafkaSnapshot): readonly JudgedPartition[] {
+  return partitions.filter((one) => isOffline(one) || (zooKeeperOutage === "lost" && gone.has(one.leader)));
 }

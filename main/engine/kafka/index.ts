@@ -1,5 +1,4 @@
-import { sentence } from "../../../contract/sentence";
-import { checkBy, defineEngine, type RecoveryAction } from "../engine";
+import { checkBy, defineEngine } from "../engine";
 import { withSharedMessages } from "../shared/messages";
 import { kafkaBalance } from "./balance";
 import { kafkaConsistency } from "./consistency";
@@ -22,17 +21,20 @@ import { removeThrottle } from "./recovery/remove-throttle";
 import { renewDirectories } from "./recovery/renew-directories";
 import { restartServer } from "./recovery/restart";
 import { rollingRestart, rollingRestartByRack } from "./recovery/rolling-restart";
+import { limitInZooKeeperMode } from "./recovery/zookeeper-mode";
 import { kafkaSettings } from "./settings";
-import { snapshotKafka, usesZooKeeper, type KafkaSnapshot } from "./snapshot";
+import { snapshotKafka } from "./snapshot";
 import { kafkaIfGone } from "./if-gone";
+import { kafkaVersions } from "./supported-versions";
 import { kafkaTolerance } from "./tolerance";
 
-/** Kafka 3.9 and 4 over its own protocol; with ZooKeeper it is only read. */
+/** Kafka with KRaft or ZooKeeper, over its own protocol. */
 export const kafka = defineEngine({
   id: "kafka",
   settings: kafkaSettings,
   messages: withSharedMessages("kafka", { en, "zh-CN": zhCN }),
   discovery: kafkaDiscovery,
+  versions: kafkaVersions,
   probes: kafkaProbes,
   snapshot: snapshotKafka,
   members: kafkaMembers,
@@ -57,15 +59,7 @@ export const kafka = defineEngine({
     spreadPartitions,
     relieveBroker,
     removeThrottle,
-  ].map(notWithZooKeeper),
+  ].map(limitInZooKeeperMode),
   preflight: { routine: ["kafka/restart-server", "kafka/rolling-restart"] },
   judge: checkBy(kafkaJudges),
 });
-
-/** Nothing here shows that what such brokers tell is of now, and every recovery rests on that. */
-function notWithZooKeeper(recovery: RecoveryAction<KafkaSnapshot>): RecoveryAction<KafkaSnapshot> {
-  return {
-    ...recovery,
-    objections: (now) => (usesZooKeeper(now) ? [sentence("kafka/zookeeper-mode")] : recovery.objections(now)),
-  };
-}

@@ -1,6 +1,7 @@
 import type { EngineLogs } from "../engine";
+import { controlLogSources } from "../shared/control/logs";
 import { hostTimeBy } from "../shared/log-time";
-import { controlOf } from "../shared/service-control";
+
 import type { kafkaSettings } from "./settings";
 
 /**
@@ -11,17 +12,29 @@ import type { kafkaSettings } from "./settings";
  */
 export const kafkaLogs: EngineLogs<typeof kafkaSettings> = {
   sources: ({ settings }) => {
-    const control = controlOf(settings.control);
     // Where Kafka's own configuration has a controller write whom it takes out of service.
     const ofController = settings.isBroker ? "" : settings.logFile.replace(/[^/]+$/, "controller.log");
     return [
       ...(ofController === "" ? [] : [{ kind: "file", path: ofController } as const]),
       ...(settings.logFile === "" ? [] : [{ kind: "file", path: settings.logFile } as const]),
-      ...(control?.kind === "systemd" ? [{ kind: "journal", unit: control.unit } as const] : []),
+      ...controlLogSources(settings.control),
     ];
   },
   timeOf: hostTimeBy(/\[(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})\]/),
   patterns: [
+    {
+      code: "kafka/log.cluster-id-mismatch",
+      level: "critical",
+      pattern: /InconsistentClusterIdException|Invalid cluster\.id in|INCONSISTENT_CLUSTER_ID/,
+    },
+    { code: "kafka/log.port-in-use", level: "critical", pattern: /Socket server failed to bind/ },
+    { code: "kafka/log.no-zookeeper", level: "critical", pattern: /ZooKeeperClientTimeoutException/ },
+    {
+      code: "kafka/log.cleaner-failed",
+      level: "degraded",
+      pattern:
+        /kafka-log-cleaner-thread-\d+\]:? (?:Error due to|Unexpected exception)|Uncaught exception in thread 'kafka-log-cleaner/,
+    },
     { code: "kafka/log.directory-failed", level: "critical", pattern: /Stopping serving logs in dir|marked offline/ },
     { code: "kafka/log.broker-fenced", level: "watch", pattern: /Fencing broker \d+ at epoch/ },
     {

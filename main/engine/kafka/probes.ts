@@ -4,6 +4,7 @@ import { quote } from "../../ssh/quote";
 import { keeperProbe, type Keeper } from "../shared/keeper";
 import { activityProbe, type Activity } from "../shared/process-activity";
 import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { listenerSettings, parseMisadvertised } from "./listeners";
 import { callOf, controllerCall, logDirectoriesOf, type KafkaSite } from "./settings";
 import {
   type Layout,
@@ -36,6 +37,7 @@ import {
   parseAssigned,
   parseAssignedByBroker,
   type Assigned,
+  type Committed,
 } from "./group-answers";
 import { checkpointScript, parseCheckpoint, parseEligible, type Eligible } from "./offline-answers";
 import { onDiskProbe, type DirectoryOnDisk } from "./on-disk";
@@ -48,6 +50,7 @@ import {
 } from "./transaction-answers";
 import { usageProbe, type Usage } from "./usage";
 import { parseVersions, type Versions } from "./versions";
+import { createZooKeeperProbes, findZooKeeperOutage, listZooKeeperViews } from "./zookeeper";
 
 export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   /** That it serves; every broker and controller answers it by itself. */
@@ -59,9 +62,10 @@ export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly moving: Probe<Moving>;
   readonly configs: Probe<Configs>;
   readonly rates: Probe<readonly Throttle[]>;
+  readonly misadvertised: Probe<readonly string[]>;
   readonly directories: Probe<readonly LogDirectory[]>;
   readonly groups: Probe<readonly ListedGroup[]>;
-  readonly committed: Probe<ReadonlyMap<string, Offsets | null>>;
+  readonly committed: Probe<Committed>;
   readonly ends: Probe<Offsets>;
   /** Of groups that share the partitions out among themselves, and of those that their broker does it for. */
   readonly assigned: Probe<Assigned>;
@@ -152,10 +156,12 @@ export function kafkaProbes(site: KafkaSite): KafkaProbes {
       parseLayout,
     ),
     moving: ofBroker({ request: "ListPartitionReassignments", body: { topics: null } }, parseMoving),
-    configs: askerOf(site, settingsEveryMs)(
-      { request: "DescribeConfigs", body: {}, ofEvery: { topic: topicSettings } },
-      parseConfigs,
-    ),
+    configs: createConfigsProbe(site),
+    misadvertised: {
+      ...askerOf(site, settingsEveryMs)(settingsOf(nodeId, listenerSettings), parseMisadvertised),
+      asked: "in-cycles",
+    },
+    ...createZooKeeperProbes(site),
     rates: ofBroker(settingsOf(nodeId, throttleRates), parseRates),
     directories: ofBroker({ request: "DescribeLogDirs", body: { topics: null } }, parseLogDirectories),
     ...clientProbes(site),
@@ -170,7 +176,6 @@ export function kafkaProbes(site: KafkaSite): KafkaProbes {
     versions: {
       ...ask(callOf(site, { request: "ApiVersions", body: client }), parseVersions),
       everyMs: settingsEveryMs,
-      asked: "in-cycles",
     },
     onDisk: isBroker ? { ...onDiskProbe(site), isNeeded: hasFailedDirectory } : notAsked("kafka/no-broker"),
     liveness: { ask: { kind: "read", script: livenessScript(process) }, parse: parseLiveness },
@@ -178,6 +183,16 @@ export function kafkaProbes(site: KafkaSite): KafkaProbes {
     activity: activityProbe(process, port),
     keeper: keeperProbe(control),
   };
+}
+
+/** A broker reads topic settings from ZooKeeper. While that is down, each such request would block one of its few request threads. */
+function createConfigsProbe(site: KafkaSite): Probe<Configs> {
+  const probe = askerOf(site, settingsEveryMs)(
+    { request: "DescribeConfigs", body: {}, ofEvery: { topic: topicSettings } },
+    parseConfigs,
+  );
+  if (!site.settings.usesZooKeeper) return probe;
+  return { ...probe, isNeeded: (others) => findZooKeeperOutage(listZooKeeperViews(site, others)) === null };
 }
 
 /** Consumer groups and transactions. */

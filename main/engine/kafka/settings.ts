@@ -13,6 +13,8 @@ export const kafkaSettings = {
   isBroker: { kind: "flag", default: true },
   /** Its cluster keeps its metadata there, and one of the brokers is the controller. */
   usesZooKeeper: { kind: "flag", default: false },
+  /** Its `zookeeper.connect`; empty if ZooKeeper is not to be queried. */
+  zooKeepers: { kind: "text", default: "" },
   /** Where it listens as a controller; 0 where it is none. */
   controllerPort: { kind: "number", default: 0 },
   controllerHost: { kind: "text", default: "127.0.0.1" },

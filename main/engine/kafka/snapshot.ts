@@ -1,12 +1,13 @@
 import type { Reachability } from "../../../contract/health";
-import type { Sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/sentence";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import type { Keeper } from "../shared/keeper";
 import { notServing, type NotServing } from "../shared/member-process";
 import { keepsRestarting, type Liveness } from "../shared/process-liveness";
 import { toldByMajority, toldByMost } from "../shared/told-by-most";
-import { written, type Offsets } from "./group-answers";
+import { compareVersion } from "../shared/versions";
+import { written, type Offsets, type Committed } from "./group-answers";
 import { groupsIn, type Group } from "./groups";
 import { isSamePartition, nameOfPartition } from "./answers";
 import { offlineIn, type Offline } from "./offline";
@@ -16,10 +17,12 @@ import type { KafkaProbes } from "./probes";
 import type { Configs, Layout, LogDirectory, Moving, OwnView, Quorum, Served, Throttle } from "./answers";
 import { racksOf, type Racks } from "./racks";
 import type { KafkaSite, kafkaSettings } from "./settings";
+import { firstOf } from "./told";
 import type { OpenWrite } from "./transaction-answers";
 import { openTransactionsIn, type OpenTransaction } from "./transactions";
 import { perSecond, readFromDisk, type Usage } from "./usage";
 import type { Versions } from "./versions";
+import { findZooKeeperOutage, listZooKeeperViews, type ZooKeeperView } from "./zookeeper";
 
 /** What a server is now. A fenced broker runs and answers, and the controllers have taken it out of service. */
 export type Standing = { readonly kind: "broker" | "controller" | "combined" | "fenced" } | NotServing;
@@ -40,6 +43,8 @@ export interface Server {
   readonly rates: Reading<readonly Throttle[]>;
   /** It told so at the look before. */
   readonly wasMoving: boolean;
+  readonly misadvertised: Reading<readonly string[]>;
+  readonly zooKeepers: readonly ZooKeeperView[];
   readonly directories: Reading<readonly LogDirectory[]>;
   readonly onDisk: Reading<readonly DirectoryOnDisk[]>;
   readonly groupReadings: readonly Reading<unknown>[];
@@ -63,6 +68,7 @@ export interface KafkaSnapshot {
   readonly quorum: Quorum | null;
   /** As most brokers tell it that keep up with a leading controller; null where none of these tells: the others would tell of the past. */
   readonly layout: { readonly brokers: Layout["brokers"]; readonly from: Server } | null;
+  readonly zooKeeperOutage: ReturnType<typeof findZooKeeperOutage>;
   /** Servers proven to be stopped or hung. For some seconds Kafka goes on calling them in sync, and nothing may rest on that. */
   readonly gone: ReadonlySet<number>;
   readonly partitions: readonly JudgedPartition[];
@@ -77,7 +83,14 @@ type Readings = MemberReadings<typeof kafkaSettings, KafkaProbes>;
 
 export function snapshotKafka(members: readonly Readings[]): KafkaSnapshot {
   const quorum = quorumIn(members);
-  const told = quorum === null ? layoutByZooKeeper(members) : bestLayout(members, quorum);
+  const zooKeeperOutage =
+    quorum === null
+      ? findZooKeeperOutage(members.flatMap(({ site, readings }) => listZooKeeperViews(site, readings)))
+      : null;
+  const told =
+    quorum === null
+      ? (layoutByZooKeeper(members) ?? (zooKeeperOutage === "lost" ? findFrozenLayout(members) : null))
+      : bestLayout(members, quorum);
   const inService = told === null ? null : new Set(told.layout.brokers.map(({ id }) => id));
   const servers = members.map((one) => serverOf(one, inService));
   const from = servers.find(({ member }) => member === told?.member);
@@ -91,6 +104,7 @@ export function snapshotKafka(members: readonly Readings[]): KafkaSnapshot {
     servers,
     gone,
     quorum,
+    zooKeeperOutage,
     layout: told === null || from === undefined ? null : { brokers: told.layout.brokers, from },
     partitions,
     offline: offlineIn(members, partitions, inService ?? new Set()),
@@ -147,6 +161,22 @@ function layoutByZooKeeper(members: readonly Readings[]): ReturnType<typeof best
     : { member: controller.site.member, layout: layout.value };
 }
 
+/** Without ZooKeeper no leader changes, so any broker's metadata are what clients get, even if the controller is down. */
+function findFrozenLayout(members: readonly Readings[]): ReturnType<typeof bestLayout> {
+  return (
+    members.flatMap(({ site: { member }, readings: { layout } }) =>
+      layout.kind === "value" ? [{ member, layout: layout.value }] : [],
+    )[0] ?? null
+  );
+}
+
+/** A controller that has lost its session goes on claiming the role. Its metadata are current only while ZooKeeper names it. */
+export function isControllerConfirmed({ layout, zooKeeperOutage }: KafkaSnapshot): boolean {
+  const isNamed = ({ controller }: ZooKeeperView): boolean =>
+    controller?.kind === "value" && controller.value === layout?.from.nodeId;
+  return zooKeeperOutage === null && layout !== null && layout.from.zooKeepers.some(isNamed);
+}
+
 export function usesZooKeeper({ servers, quorum }: KafkaSnapshot): boolean {
   // After a migration a retired broker may still be kept here.
   return quorum === null && servers.some(({ site }) => site.settings.usesZooKeeper);
@@ -160,7 +190,8 @@ function isSameLayout(one: Layout, other: Layout): boolean {
   );
 }
 
-function judged({ partitions }: Layout, { moving, configs }: Server): readonly JudgedPartition[] {
+function judged({ partitions }: Layout, { moving, configs, versions }: Server): readonly JudgedPartition[] {
+  const isCapped = versions.kind !== "value" || compareVersion(versions.value.release, "3.7") !== -1;
   const adding = moving.kind === "value" ? moving.value : new Map<string, readonly number[]>();
   const least = configs.kind === "value" ? configs.value.leastInSync : new Map<string, number>();
   return partitions.map((partition) => {
@@ -169,7 +200,7 @@ function judged({ partitions }: Layout, { moving, configs }: Server): readonly J
     const lacking = replicas.filter((id) => !inSync.includes(id) && !added.includes(id));
     const asked = least.get(topic);
     // Since 3.7 no more are needed than the partition has.
-    const needed = asked === undefined ? null : Math.min(asked, replicas.length);
+    const needed = asked === undefined ? null : Math.min(asked, isCapped ? replicas.length : Infinity);
     // Field by field: there are tens of thousands, and a spread takes several times as long.
     return { topic, index, leader, replicas, inSync, lacking, least: needed };
   });
@@ -184,8 +215,15 @@ function serverOf({ site, reachability, readings, previous }: Readings, inServic
     standing: standingOf(site, readings, previous, inService),
     nodeId: site.settings.nodeId,
     ...readings,
+    zooKeepers: listZooKeeperViews(site, readings),
     wasMoving: previous?.moving.kind !== "value" || previous.moving.value.size > 0,
-    groupReadings: [readings.groups, readings.committed, readings.ends, readings.assigned, readings.assignedByBroker],
+    groupReadings: [
+      readings.groups,
+      exposeDeniedGroups(readings.committed),
+      readings.ends,
+      readings.assigned,
+      readings.assignedByBroker,
+    ],
     transactionReadings: [readings.openWrites, readings.transactions, readings.idleProducers],
     messagesPerSecond: perSecond(previous?.ends, readings.ends, written),
     diskReadBytesPerSecond: perSecond(previous?.usage, readings.usage, readFromDisk),
@@ -193,12 +231,27 @@ function serverOf({ site, reachability, readings, previous }: Readings, inServic
   };
 }
 
+/** The offsets of the other groups are still used. */
+function exposeDeniedGroups(committed: Reading<Committed>): Reading<unknown> {
+  if (committed.kind !== "value" || committed.value.denied.length === 0) return committed;
+  const reason = sentence("kafka/groups-denied", { groups: firstOf(committed.value.denied) });
+  return { kind: "not-there", reason, evidence: committed.evidence };
+}
+
+/** Controllers accept `DescribeCluster` only from 3.7, with a finalized upgrade and the ALTER right. `DescribeQuorum` needs none of that. */
+function answersAsController(quorum: Reading<Quorum>): boolean {
+  return quorum.kind === "value" || quorum.reason.code === "kafka/not-leading";
+}
+
 function standingOf(
   { member, settings }: KafkaSite,
-  { served, liveness, activity }: Readings["readings"],
+  { served, quorum, liveness, activity }: Readings["readings"],
   previous: Readings["previous"],
   inService: ReadonlySet<number> | null,
 ): Standing {
+  const isDeclined =
+    served.kind !== "value" && ["wire/request-unknown", "kafka/answered-error"].includes(served.reason.code);
+  if (isDeclined && !settings.isBroker && answersAsController(quorum)) return { kind: "controller" };
   if (served.kind !== "value")
     return notServing("kafka", member, served.reason, {
       liveness,
@@ -228,7 +281,9 @@ export function whyUntold(
 }
 
 /** The first broker in service: it hands on what is for the controllers. Always the same one, so that a plan comes out the same when it is approved. */
-export function speakerIn({ servers }: KafkaSnapshot): Server | null {
+export function speakerIn({ servers, layout }: KafkaSnapshot): Server | null {
+  // With ZooKeeper only the controller accepts these requests.
+  if (layout?.from.site.settings.usesZooKeeper === true) return layout.from;
   return servers.find(({ standing }) => standing.kind === "broker" || standing.kind === "combined") ?? null;
 }
 

@@ -1,4 +1,5 @@
 import { sentence } from "../../../contract/sentence";
+import type { JsonObject } from "../../probe/parse/json";
 import { NotThere } from "../../probe/probe";
 import { answered } from "./answers";
 
@@ -25,6 +26,36 @@ const lastLevels = {
   "4.4": 33,
 };
 
+/** Brokers with ZooKeeper have no `metadata.version`. Each release is recognized by a request version that it introduced: [API key, version]. */
+const firstRequests = [
+  ["3.9", 1, 17],
+  ["3.8", 66, 1],
+  ["3.7", 1, 16],
+  ["3.6", 24, 4],
+  ["3.5", 1, 15],
+  ["3.4", 4, 7],
+  ["3.3", 35, 4],
+  ["3.2", 35, 3],
+  ["3.1", 1, 13],
+  ["3.0", 9, 8],
+  ["2.8", 60, 0],
+  ["2.7", 1, 12],
+  ["2.6", 48, 0],
+  ["2.5", 11, 7],
+  ["2.4", 45, 0],
+  ["2.3", 44, 0],
+  ["2.2", 43, 0],
+  ["2.1", 1, 10],
+  ["2.0", 1, 8],
+] as const;
+
+function inferRelease(answer: JsonObject): string {
+  const newest = new Map(answer.objects("apiKeys").map((one) => [one.count("apiKey"), one.count("maxVersion")]));
+  const [release] = firstRequests.find(([, key, version]) => (newest.get(key) ?? -1) >= version) ?? [];
+  if (release === undefined) throw new NotThere(sentence("probe/not-told"));
+  return release;
+}
+
 const releaseOf = (level: number): string =>
   Object.entries(lastLevels).find(([, last]) => level <= last)?.[0] ?? `metadata.version ${level}`;
 
@@ -33,7 +64,7 @@ export function parseVersions(text: string): Versions {
   const answer = answered("the server's version", text);
   const featureIn = (list: string) => answer.objects(list).find((one) => one.text("name") === "metadata.version");
   const [supported, finalized] = [featureIn("supportedFeatures"), featureIn("finalizedFeatures")];
-  if (supported === undefined) throw new NotThere(sentence("probe/not-told"));
+  if (supported === undefined) return { release: inferRelease(answer), finalized: null };
   return {
     release: releaseOf(supported.count("maxVersion")),
     finalized: finalized === undefined ? null : releaseOf(finalized.count("maxVersionLevel")),

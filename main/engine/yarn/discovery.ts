@@ -13,7 +13,8 @@ import {
   type HadoopConfiguration,
   isWord,
 } from "../shared/hadoop/configuration";
-import { hadoopDaemons, ownNames, type HadoopDaemon, listUnreadFiles } from "../shared/hadoop/daemons";
+import { hadoopDaemons, ownNames, type HadoopDaemon, listUnreadFiles, mapPorts } from "../shared/hadoop/daemons";
+import { mapToHost } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
 import { controlText } from "../shared/service-control";
 import { givenTls } from "../shared/tls";
@@ -73,7 +74,11 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
   const kind: DaemonKind = process.argv.includes(mainClasses.resourcemanager) ? "resourcemanager" : "nodemanager";
   const layout = layoutOf(configuration);
   if (daemon.configurationDirectory === "")
-    return { members: [], peers: [], problems: [sentence("yarn/configuration-closed", { node: access.node })] };
+    return {
+      members: [],
+      peers: [],
+      problems: [sentence("yarn/configuration-closed", { node: access.node }), ...daemon.problems],
+    };
   const hosts = layout.resourceManagers.map(({ web }) => web.host).filter((host) => !isEverywhere(host));
   const own = await ownNames(access, hosts);
   const resourceManagers = layout.resourceManagers.map(({ web }) => addressText(named(web, access.node)));
@@ -85,7 +90,7 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
     kind,
     ...givenTls(ask),
     tls: layout.isSecured,
-    ...listensAt(kind, configuration, layout, own, access.node),
+    ...mapPorts(process, listensAt(kind, configuration, layout, own, access.node)),
     clusterId: layout.clusterId,
     resourceManagers: resourceManagers.join(","),
     trackerPort: layout.resourceManagers[0]?.tracker.port ?? yarnSettings.trackerPort.default,
@@ -93,10 +98,10 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
     keepsContainers,
     kerberos: isWord(setting("hadoop.security.authentication"), "kerberos"),
     configurationDirectory: daemon.configurationDirectory,
-    excludeFile: setting("yarn.resourcemanager.nodes.exclude-path") ?? "",
+    excludeFile: mapToHost(process, setting("yarn.resourcemanager.nodes.exclude-path") ?? ""),
     tool: daemon.tool,
     account: process.account === "" ? "yarn" : process.account,
-    control: controlText(process.service),
+    control: controlText(daemon.control),
     logFile: daemon.logFile,
   };
   const told = await toldBy(ask, { member: "", node: access.node, settings });
@@ -128,7 +133,11 @@ async function toldBy(ask: DiscoveryAsk, site: YarnSite): Promise<Told> {
   try {
     if (site.settings.kind === "nodemanager") {
       const host = parseHostName(await ask.call({ kind: "http", login, method: "GET", path: "/ws/v1/node/info" }));
-      return { name: addressText({ host, port: site.settings.httpPort }), peers: [], problems: [] };
+      return {
+        name: addressText({ host, port: addressIn(site.settings.name, site.settings.httpPort).port }),
+        peers: [],
+        problems: [],
+      };
     }
     const { nodeManagers } = parseResourceManager(await ask.call(beansCall(login)));
     return { peers: nodeManagers.map(({ name }) => [addressIn(name, 0).host]), problems: [] };

@@ -2,7 +2,10 @@ import type { FindingCode, Subject } from "../../../contract/health";
 import { sentence } from "../../../contract/sentence";
 import type { Detection, HealthRule } from "../engine";
 import { daemonRules, whereDaemonPartlyRead, whereNotFound } from "../shared/hadoop/health";
+import { adviseForTopology } from "../shared/hadoop/single-master";
+import { isLoopback } from "../shared/loopback";
 import { unknownAmong } from "../shared/member-process";
+import { createUnmonitoredRule } from "../shared/unmonitored";
 import type { ListedNodeManager, ResourceManagerView } from "./resource-manager";
 import { serviceNames } from "./settings";
 import {
@@ -16,6 +19,7 @@ import {
   resourceManagersNotFound,
   type AnyDaemon,
   type YarnSnapshot,
+  hasSingleResourceManager,
 } from "./snapshot";
 
 /** A daemon that has started answers within seconds; one that takes over reads all applications first. */
@@ -41,14 +45,14 @@ const { each, hung, notRead, keepsRestarting } = daemonRules<YarnSnapshot, AnyDa
 function ofCluster(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,
-  see: (view: ResourceManagerView) => Detection["facts"] | null,
+  see: (view: ResourceManagerView, snapshot: YarnSnapshot) => Detection["facts"] | null,
 ): Rule {
   return {
     code,
     level,
     find: (snapshot) => {
       const [active, view] = [activeOf(snapshot), clusterOf(snapshot)];
-      const facts = view === null ? null : see(view);
+      const facts = view === null ? null : see(view, snapshot);
       return facts === null || active === null
         ? []
         : [{ subject: cluster, facts, evidence: [active.answer.evidence.id] }];
@@ -60,7 +64,7 @@ function ofCluster(
 function ofNodeManagers(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,
-  see: (node: ListedNodeManager, isGone: boolean) => Detection["facts"] | null,
+  see: (node: ListedNodeManager, isGone: boolean, snapshot: YarnSnapshot) => Detection["facts"] | null,
 ): Rule {
   return {
     code,
@@ -72,7 +76,7 @@ function ofNodeManagers(
         const evidence = [active.answer.evidence.id, active.gone.evidence.id];
         const found = nodeManagerOf(snapshot, node);
         const isGone = found?.standing.kind === "stopped" || found?.standing.kind === "hung";
-        const facts = see(node, isGone);
+        const facts = see(node, isGone, snapshot);
         if (facts === null) return [];
         const subject: Subject =
           found === null
@@ -84,7 +88,7 @@ function ofNodeManagers(
   };
 }
 
-export const yarnHealth: readonly Rule[] = [
+const rules: readonly Rule[] = [
   {
     code: "yarn/NoActiveResourceManager",
     level: "critical",
@@ -118,9 +122,12 @@ export const yarnHealth: readonly Rule[] = [
       return [{ subject: cluster, facts: { members: names(active) }, evidence }];
     },
   },
-  ofCluster("yarn/NoNodeManager", "critical", ({ nodeManagers }) =>
-    nodeManagers.some(({ state }) => state === "RUNNING") ? null : { count: nodeManagers.length },
-  ),
+  ofCluster("yarn/NoNodeManager", "critical", ({ nodeManagers }, snapshot) => {
+    // The ResourceManager lists a killed NodeManager as RUNNING for ten minutes.
+    const isServing = (node: ListedNodeManager): boolean =>
+      node.state === "RUNNING" && !["stopped", "hung"].includes(nodeManagerOf(snapshot, node)?.standing.kind ?? "");
+    return nodeManagers.some(isServing) ? null : { count: nodeManagers.length };
+  }),
   each("yarn/ResourceManagerStopped", "degraded", ({ kind, standing }) =>
     kind === "resourcemanager" && standing.kind === "stopped" ? { of: "liveness" } : null,
   ),
@@ -141,6 +148,11 @@ export const yarnHealth: readonly Rule[] = [
   ofNodeManagers("yarn/NodeManagerLost", "degraded", ({ state }, isGone) => (state === "LOST" && !isGone ? {} : null)),
   ofNodeManagers("yarn/NodeManagerUnhealthy", "degraded", ({ state, report }, isGone) =>
     state === "UNHEALTHY" && !isGone ? { said: report } : null,
+  ),
+  ofNodeManagers("yarn/AdvertisesLoopback", "degraded", ({ state, host }, _, { daemons }) =>
+    state === "RUNNING" && isLoopback(host) && daemons.some(({ node }) => node !== daemons[0]?.node)
+      ? { address: host }
+      : null,
   ),
   ofNodeManagers("yarn/NodeManagerEmptying", "watch", ({ state, containers }) =>
     state === "DECOMMISSIONING" ? { count: containers } : null,
@@ -192,6 +204,11 @@ export const yarnHealth: readonly Rule[] = [
     return standing.kind !== "starting" || ageMs === null || ageMs < startWatchMs ? null : { facts: { ageMs } };
   }),
   notRead,
+  createUnmonitoredRule((snapshot: YarnSnapshot) => {
+    const evidence = snapshot.resourceManagers.map(({ answer }) => answer.evidence.id);
+    const unmatched = (clusterOf(snapshot)?.nodeManagers ?? []).filter((one) => nodeManagerOf(snapshot, one) === null);
+    return unmatched.map(({ name, host }) => ({ name, address: host, evidence }));
+  }),
   whereNotFound(
     "yarn",
     (snapshot) => resourceManagersNotFound(snapshot).map((name) => ({ service: serviceNames.resourcemanager, name })),
@@ -205,3 +222,5 @@ export const yarnHealth: readonly Rule[] = [
   ),
   keepsRestarting,
 ];
+
+export const yarnHealth = rules.map((rule) => adviseForTopology(rule, hasSingleResourceManager));

@@ -22,6 +22,7 @@ import { rollingRestart } from "./recovery/rolling-restart";
 import { yarnSettings } from "./settings";
 import { snapshotYarn, type YarnSnapshot } from "./snapshot";
 import { yarnTolerance } from "./tolerance";
+import { yarnVersions } from "./versions";
 
 const ticketsFirst = withTickets(
   "yarn",
@@ -29,12 +30,13 @@ const ticketsFirst = withTickets(
   ({ settings }) => ["rmadmin", "-getGroups", settings.account],
 );
 
-/** YARN 3 with one or more ResourceManagers, over its daemons' beans and web services; no JVM is started. */
+/** YARN with one or more ResourceManagers, over its daemons' beans and web services; no JVM is started. */
 export const yarn = defineEngine({
   id: "yarn",
   settings: yarnSettings,
   messages: withSharedMessages("yarn", { en, "zh-CN": zhCN }, hadoopMessages),
   discovery: yarnDiscovery,
+  versions: yarnVersions,
   probes: yarnProbes,
   snapshot: snapshotYarn,
   members: yarnMembers,

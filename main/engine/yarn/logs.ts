@@ -5,6 +5,7 @@ import type { yarnSettings } from "./settings";
 export const yarnLogs: EngineLogs<typeof yarnSettings> = {
   ...hadoopLogs,
   patterns: [
+    { code: "yarn/log.port-in-use", level: "critical", pattern: /java\.net\.BindException/ },
     {
       code: "yarn/log.cannot-become-active",
       level: "critical",

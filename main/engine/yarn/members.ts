@@ -1,10 +1,11 @@
 import type { Figure, Unit } from "../../../contract/figure";
 import type { NamedFigure } from "../../../contract/health";
-import { sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/sentence";
 import type { EngineMember } from "../engine";
 import { figureOf, known, nothing, type Shown } from "../shared/figure-of";
 import { callFigures } from "../shared/hadoop/call-figures";
 import { daemonRole } from "../shared/hadoop/standing";
+import { orNotReported } from "../shared/not-reported";
 import { notableRise } from "../shared/notable-rise";
 import type { ResourceManagerView } from "./resource-manager";
 import { serviceNames } from "./settings";
@@ -27,13 +28,13 @@ export function yarnMembers(snapshot: YarnSnapshot): readonly EngineMember[] {
 
 function ofResourceManager({ answer, info, standing }: ResourceManager): readonly NamedFigure[] {
   /** A standby has none of its own. */
-  const ofCluster = (name: string, unit: Unit, pick: (view: ResourceManagerView) => Shown): NamedFigure => ({
+  const ofCluster = (name: string, unit: Unit, pick: (view: ResourceManagerView) => Shown | Sentence): NamedFigure => ({
     name: `yarn/figure.${name}`,
     figure: figureOf(answer, unit, (view) =>
       standing.kind === "active" ? pick(view) : nothing(sentence("yarn/only-active-tells")),
     ),
   });
-  const said = (name: string, unit: Unit, pick: (view: ResourceManagerView) => Shown): NamedFigure => ({
+  const said = (name: string, unit: Unit, pick: (view: ResourceManagerView) => Shown | Sentence): NamedFigure => ({
     name: `yarn/figure.${name}`,
     figure: figureOf(answer, unit, pick),
   });
@@ -47,10 +48,10 @@ function ofResourceManager({ answer, info, standing }: ResourceManager): readonl
     ofCluster("memoryUsed", "bytes", ({ memory }) => memory.usedMb * mebibyte),
     ofCluster("memoryFree", "bytes", ({ memory }) => memory.availableMb * mebibyte),
     ofCluster("memoryWanted", "bytes", ({ memory }) => memory.wantedMb * mebibyte),
-    said("heap", "ratio", ({ heap }) => heap.usedBytes / heap.maxBytes),
+    said("heap", "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
     ...callFigures("yarn", answer),
-    { name: "yarn/figure.startedAt", figure: figureOf(info, "instant", ({ startedAt }) => startedAt) },
-    { name: "yarn/figure.version", figure: figureOf(info, "text", ({ version }) => version) },
+    { name: "yarn/figure.startedAt", figure: figureOf(info, "instant", ({ startedAt }) => orNotReported(startedAt)) },
+    { name: "yarn/figure.version", figure: figureOf(info, "text", ({ version }) => orNotReported(version)) },
   ];
 }
 
@@ -66,19 +67,19 @@ function ofNodeManager(snapshot: YarnSnapshot, { member, answer }: NodeManager):
     ),
     told(
       "applications",
-      figureOf(answer, "count", ({ applications }) => applications),
+      figureOf(answer, "count", ({ applications }) => orNotReported(applications)),
     ),
     told(
       "disk",
-      figureOf(answer, "ratio", ({ diskRatio }) => diskRatio),
+      figureOf(answer, "ratio", ({ diskRatio }) => orNotReported(diskRatio)),
     ),
     told(
       "badDirectories",
-      figureOf(answer, "count", ({ badDirectories }) => badDirectories),
+      figureOf(answer, "count", ({ badDirectories }) => orNotReported(badDirectories)),
     ),
     told(
       "heap",
-      figureOf(answer, "ratio", ({ heap }) => heap.usedBytes / heap.maxBytes),
+      figureOf(answer, "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
     ),
   ];
 }

@@ -1,4 +1,5 @@
 import { sentence } from "../../../contract/sentence";
+import { readOptional } from "../../probe/parse/optional";
 import { NotThere } from "../../probe/probe";
 import { loadIn, parseBeans, type Load } from "../shared/hadoop/beans";
 import { parseWebService } from "./web-service";
@@ -6,26 +7,24 @@ import { parseWebService } from "./web-service";
 /** A NodeManager as it tells itself. */
 export interface NodeManagerView extends Load {
   readonly containers: number;
-  readonly applications: number;
+  readonly applications: number | null;
   /** Directories for the work of containers and for their logs that it can no longer use. */
-  readonly badDirectories: number;
+  readonly badDirectories: number | null;
   /** How full the fullest kind of the others is. */
-  readonly diskRatio: number;
+  readonly diskRatio: number | null;
 }
 
 export function parseNodeManager(text: string): NodeManagerView {
   const beans = parseBeans("what the NodeManager tells", text);
   const [own, load] = [beans.bean("NodeManagerMetrics"), loadIn(beans)];
   if (own === null || load === null) throw new NotThere(sentence("yarn/starting"));
-  const diskPercent = Math.max(
-    own.count("GoodLocalDirsDiskUtilizationPerc"),
-    own.count("GoodLogDirsDiskUtilizationPerc"),
-  );
   return {
     containers: own.count("ContainersRunning"),
-    applications: own.count("ApplicationsRunning"),
-    badDirectories: own.count("BadLocalDirs") + own.count("BadLogDirs"),
-    diskRatio: diskPercent / 100,
+    applications: readOptional(() => own.count("ApplicationsRunning")),
+    badDirectories: readOptional(() => own.count("BadLocalDirs") + own.count("BadLogDirs")),
+    diskRatio: readOptional(
+      () => Math.max(own.count("GoodLocalDirsDiskUtilizationPerc"), own.count("GoodLogDirsDiskUtilizationPerc")) / 100,
+    ),
     ...load,
   };
 }

@@ -28,6 +28,8 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly info?: Probe<ClusterInfo>;
   readonly gone?: Probe<readonly ListedNodeManager[]>;
   readonly waiting?: Probe<readonly WaitingApplication[]>;
+  /** The same, read seldom: it shows for how long an application that ran before has been waiting. */
+  readonly waitingEarlier?: Probe<readonly WaitingApplication[]>;
   readonly addresses?: Probe<readonly string[]>;
   readonly zooKeepers?: Probe<readonly string[]>;
   readonly excluded?: Probe<readonly string[]>;
@@ -37,6 +39,8 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
 
 /** The beans of a ResourceManager have a quarter of a kilobyte for each NodeManager, and one and a half for each queue and user. */
 const mostBytes = 16 << 20;
+
+const waitingPath = "apps?states=NEW,NEW_SAVING,SUBMITTED,ACCEPTED&limit=100";
 
 export function yarnProbes(site: YarnSite): YarnProbes {
   const kind = kindOf(site);
@@ -61,7 +65,8 @@ export function yarnProbes(site: YarnSite): YarnProbes {
         resourceManager: asked(beansCall(webLogin(site)), parseResourceManager),
         info: told("info", parseClusterInfo),
         gone: told("nodes?states=LOST,DECOMMISSIONED,SHUTDOWN,REBOOTED", parseGoneNodeManagers),
-        waiting: told("apps?states=NEW,NEW_SAVING,SUBMITTED,ACCEPTED&limit=100", parseWaiting),
+        waiting: told(waitingPath, parseWaiting),
+        waitingEarlier: { ...told(waitingPath, parseWaiting), everyMs: 15 * 60_000, asked: "in-cycles" },
         ...(site.settings.excludeFile !== "" && { excluded: excludeFileProbe("yarn", site.settings.excludeFile) }),
         zooKeepers: connectionsProbe("yarn", site.settings.zooKeeperPort),
         addresses: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses, everyMs: 60_000 },

@@ -1,13 +1,14 @@
 import { sentence } from "../../../contract/sentence";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { readOptional } from "../../probe/parse/optional";
 import { NotThere } from "../../probe/probe";
 import { parseWebService } from "./web-service";
 import { loadIn, parseBeans, type Beans, type Load } from "../shared/hadoop/beans";
 
 /** A ResourceManager as it tells itself; what it tells of NodeManagers and queues is right only where it is active. */
 export interface ResourceManagerView extends Load {
-  /** `active`, `standby` or `initializing`. */
-  readonly state: string;
+  /** `active`, `standby` or `initializing`; null before 3.3, where only `ClusterInfo` has it. */
+  readonly state: string | null;
   /** Those that send heartbeats, or did a moment ago. */
   readonly nodeManagers: readonly ListedNodeManager[];
   readonly queues: readonly Queue[];
@@ -45,14 +46,17 @@ export interface Queue {
 const what = "what the ResourceManager tells";
 
 export function parseResourceManager(text: string): ResourceManagerView {
+  // Before 3.3 a standby redirects this request too; 2.7 does so with a page.
+  if (/^(?:HTTP\S* )?30[27]\b|^This is standby RM/m.test(text.slice(0, 200)))
+    throw new NotThere(sentence("yarn/only-active-tells"));
   const beans = parseBeans(what, text);
   const { bean } = beans;
   const [info, listed, root] = [bean("RMInfo"), bean("RMNMInfo"), bean("QueueMetrics,q0=root")];
   const load = loadIn(beans);
   // It tells them one by one while it starts; one that never was active has no queues.
-  if (info === null || listed === null || load === null) throw new NotThere(sentence("yarn/starting"));
+  if (listed === null || load === null) throw new NotThere(sentence("yarn/starting"));
   return {
-    state: info.text("State"),
+    state: info?.textOrNull("State") ?? null,
     nodeManagers: parseJsonObject(what, `{"nodes":${listed.text("LiveNodeManagers")}}`)
       .objects("nodes")
       .map(live),
@@ -60,7 +64,8 @@ export function parseResourceManager(text: string): ResourceManagerView {
     applications: { running: root?.count("AppsRunning") ?? 0, waiting: root?.count("AppsPending") ?? 0 },
     memory: {
       usedMb: root?.count("AllocatedMB") ?? 0,
-      availableMb: root?.count("AvailableMB") ?? 0,
+      // The fair scheduler reports less than zero when the cluster is overcommitted.
+      availableMb: Math.max(0, root?.number("AvailableMB") ?? 0),
       wantedMb: root?.count("PendingMB") ?? 0,
     },
     ...load,
@@ -76,7 +81,7 @@ function live(node: JsonObject): ListedNodeManager {
   return {
     name: node.text("NodeHTTPAddress"),
     host: node.text("HostName"),
-    rack: node.text("Rack"),
+    rack: node.textOrNull("Rack") ?? "",
     state: node.text("State"),
     report: node.textOrNull("HealthReport") ?? "",
     containers: node.countOrZero("NumContainers"),
@@ -95,15 +100,17 @@ function queuesIn({ beansLike }: Beans): readonly Queue[] {
       name: bean.text("tag.Queue"),
       usedMb: bean.count("AllocatedMB"),
       wantedMb: bean.count("PendingMB"),
-      shareMb: bean.has("GuaranteedMB") ? bean.count("GuaranteedMB") : null,
-      mostMb: bean.has("MaxCapacityMB") ? bean.count("MaxCapacityMB") : null,
+      shareMb: readOptional(() => bean.count("GuaranteedMB")),
+      mostMb: readOptional(() => bean.count("MaxCapacityMB")),
     }));
 }
 
 /** What a ResourceManager tells of itself alone, whatever its role. */
 export interface ClusterInfo {
-  readonly version: string;
-  readonly startedAt: number;
+  /** `active`, `standby` or `initializing`. */
+  readonly haState: string | null;
+  readonly version: string | null;
+  readonly startedAt: number | null;
   /** `CONNECTED`, `DISCONNECTED` or `TERMINATED`; null where it takes part in no election. */
   readonly zooKeeper: string | null;
   /** Applications that run are known to the one that takes over. */
@@ -120,8 +127,9 @@ export function parseClusterInfo(text: string): ClusterInfo {
   const info = parseWebService("what the ResourceManager tells of itself", text).object("clusterInfo");
   const connection = info.textOrNull("haZooKeeperConnectionState") ?? "";
   return {
-    version: info.text("resourceManagerVersion"),
-    startedAt: info.count("startedOn"),
+    haState: info.textOrNull("haState")?.toLowerCase() ?? null,
+    version: info.textOrNull("resourceManagerVersion") ?? info.textOrNull("hadoopVersion"),
+    startedAt: info.countOrNull("startedOn"),
     zooKeeper: /^[A-Z]+$/.test(connection) ? connection : null,
     keepsApplications: !info.text("rmStateStoreName").endsWith(".NullRMStateStore"),
   };
@@ -154,6 +162,8 @@ export interface WaitingApplication {
   readonly user: string;
   readonly queue: string;
   readonly waitMs: number;
+  /** Its age is then not its wait: after a failed attempt or a failover a running application waits again. */
+  readonly mayHaveRun: boolean;
   /** What it waits for, in YARN's own words. */
   readonly said: string;
 }
@@ -168,13 +178,20 @@ export function parseWaiting(text: string): readonly WaitingApplication[] {
   const applications = parseWebService("the applications that wait", text).objectOrNull("apps")?.objects("app") ?? [];
   return applications.map((one) => ({
     id: one.text("id"),
-    name: one.text("name"),
-    user: one.text("user"),
+    name: one.textOrNull("name") ?? "",
+    user: one.textOrNull("user") ?? "",
     queue: one.text("queue"),
     waitMs: one.count("elapsedTime"),
+    mayHaveRun: mayHaveRun(one),
     said: (one.textOrNull("diagnostics") ?? "")
       .replace(/^\[[^\]]*\]\s*/, "")
       .replace(/\s*Details :[^]*$/, "")
       .trim(),
   }));
+}
+
+/** `launchTime` exists since 2.10 and 3.1. Without it and `memorySeconds`, only a young application is taken never to have run. */
+function mayHaveRun(application: JsonObject): boolean {
+  const used = readOptional(() => application.number(application.has("launchTime") ? "launchTime" : "memorySeconds"));
+  return used === null ? application.count("elapsedTime") > 5 * 60_000 : used !== 0;
 }

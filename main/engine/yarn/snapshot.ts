@@ -1,7 +1,8 @@
+import { sentence } from "../../../contract/sentence";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import { addressIn } from "../shared/hadoop/configuration";
-import { daemonStanding, stateIn, type Daemon as AnyHadoopDaemon } from "../shared/hadoop/standing";
+import { daemonStanding, type Daemon as AnyHadoopDaemon } from "../shared/hadoop/standing";
 import type { Keeper } from "../shared/keeper";
 import { isLoopback } from "../shared/loopback";
 import { keepsRestarting } from "../shared/process-liveness";
@@ -86,12 +87,20 @@ function daemonOf(read: Readings): readonly AnyDaemon[] {
   } = readings;
   const answer = resourceManager ?? nodeManager ?? liveness;
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: [] };
+  const state = readState(resourceManager, info);
+  // A ResourceManager whose role was not read may be active or standby.
+  const isRoleUnread = resourceManager?.kind === "value" && state === null;
   const daemon = {
     site,
     member: site.member,
     node: site.node,
     reachability,
-    standing: daemonStanding("yarn", site.member, answer, stateIn(answer), witnesses),
+    standing: isRoleUnread
+      ? ({
+          kind: "refusing",
+          reason: info === undefined || info.kind === "value" ? sentence("probe/not-told") : info.reason,
+        } as const)
+      : daemonStanding("yarn", site.member, answer, state, witnesses),
     liveness,
     keeper,
     keepsRestarting: keepsRestarting(previous?.liveness, liveness),
@@ -105,13 +114,48 @@ function daemonOf(read: Readings): readonly AnyDaemon[] {
         answer: resourceManager,
         info,
         gone,
-        waiting,
+        waiting: measureWaits(waiting, [previous?.waiting, readings.waitingEarlier, previous?.waitingEarlier]),
         addresses,
         zooKeepers,
         excluded,
       },
     ];
   return nodeManager && follows ? [{ ...daemon, kind: "nodemanager", answer: nodeManager, follows }] : [];
+}
+
+/** Before 3.3 the beans have no role, and a standby does not serve them. */
+function readState(
+  beans: Reading<ResourceManagerView> | undefined,
+  info: Reading<ClusterInfo> | undefined,
+): string | null {
+  const haState = info?.kind === "value" ? info.value.haState : null;
+  if (beans?.kind === "value") return beans.value.state ?? haState;
+  return beans?.reason.code === "yarn/only-active-tells" ? (haState ?? "standby") : null;
+}
+
+/** An application that ran before has waited since the earliest reading that lists it, not since it was submitted. */
+function measureWaits(
+  now: ResourceManager["waiting"],
+  earlier: readonly (ResourceManager["waiting"] | undefined)[],
+): ResourceManager["waiting"] {
+  if (now.kind !== "value") return now;
+  const measure = ({ id }: WaitingApplication): number =>
+    Math.max(
+      0,
+      ...earlier.map((then) =>
+        then?.kind === "value" && then.value.some((one) => one.id === id)
+          ? now.evidence.takenAt - then.evidence.takenAt
+          : 0,
+      ),
+    );
+  return { ...now, value: now.value.map((one) => (one.mayHaveRun ? { ...one, waitMs: measure(one) } : one)) };
+}
+
+/** The configuration names one ResourceManager. */
+export function hasSingleResourceManager({ resourceManagers }: YarnSnapshot): boolean {
+  return (
+    resourceManagers.length === 1 && resourceManagers.every(({ site }) => !site.settings.resourceManagers.includes(","))
+  );
 }
 
 export function daemonIn({ byMember }: YarnSnapshot, member: string): AnyDaemon | null {

@@ -3,6 +3,7 @@ import type { RecoveryAction, Step } from "../../engine";
 import { layout } from "../../shared/member-process";
 import { servedKeyspaces, type CassandraSnapshot, type Node } from "../snapshot";
 import { checks, holds, nodetoolObjections } from "./judges";
+import { buildNodetoolCommand } from "./nodetool";
 import { leftOut, nodesInRing } from "./whole-ring";
 
 /** The only target there is: the whole ring. */
@@ -47,14 +48,18 @@ export const cleanUp: RecoveryAction<CassandraSnapshot> = {
   },
 };
 
-function cleanUpStep({ member, node, site, readings: { cleanups } }: Node, newestTableAt: number): Step {
-  const { nodetool, account } = site.settings;
+function cleanUpStep(target: Node, newestTableAt: number): Step {
+  const {
+    member,
+    node,
+    readings: { cleanups },
+  } = target;
   const before = cleanups.kind === "value" ? [...cleanups.value.values()] : [];
   const after = before.reduce((latest, at) => (at > latest ? at : latest), "");
   return {
     title: sentence("cassandra/step.clean-up", { member }),
     node,
-    effect: { kind: "run", command: { argv: [nodetool, "cleanup"], runAs: account } },
+    effect: { kind: "run", command: buildNodetoolCommand(target, "cleanup") },
     changes: true,
     deadlineMs: cleanUpMs,
     // Rows that are on their way to a new owner must not be taken from the old one.

@@ -4,6 +4,7 @@ import { controlObjections, layout, nothingToDo } from "../../shared/member-proc
 import { noRing, placeIn, type CassandraSnapshot, type Node, type Place } from "../snapshot";
 import { checks, holds, nodetoolObjections } from "./judges";
 import { copyMs, identityOf, keyspacesTooWide, leavingPreview } from "./leaving";
+import { buildNodetoolCommand } from "./nodetool";
 import { nodeSteps } from "./steps";
 
 /** Has a living node hand its rows to the others and leave the ring, and stops it then. */
@@ -50,12 +51,12 @@ function objectionsTo(snapshot: CassandraSnapshot, place: Place, node: Node): re
   ];
 }
 
-function leaveStep(place: Place, { member, node, site }: Node): Step {
-  const { nodetool, account } = site.settings;
+function leaveStep(place: Place, target: Node): Step {
+  const { member, node } = target;
   return {
     title: sentence("cassandra/step.decommission", { member }),
     node,
-    effect: { kind: "run", command: { argv: [nodetool, "decommission"], runAs: account } },
+    effect: { kind: "run", command: buildNodetoolCommand(target, "decommission") },
     changes: true,
     deadlineMs: copyMs,
     preconditions: [holds.allUp()],

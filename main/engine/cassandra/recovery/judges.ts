@@ -26,6 +26,10 @@ export const {
 } = conditionsOf<CassandraSnapshot>("cassandra")({
   ...processChecks("cassandra", nodeIn),
   ...ringChecks,
+  othersUp: (now, facts: OfMember): Sentence | null => ringChecks.othersUp(now, facts) ?? checkGossipRead(now),
+  /** All that can be shown of a started node while gossip cannot be read. */
+  answers: (now, { member }: OfMember) =>
+    nodeIn(now, member)?.standing.kind === "normal" ? null : sentence("cassandra/does-not-serve", { member }),
   /** Started; it serves only once it has joined. */
   runs: (now, { member }: OfMember) => {
     const liveness = nodeIn(now, member)?.liveness;
@@ -74,7 +78,7 @@ export const {
     );
     if (now.places.length === 0) return sentence("cassandra/no-ring");
     return away.length === 0
-      ? whileRingChanges(now)
+      ? (whileRingChanges(now) ?? checkGossipRead(now))
       : sentence("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
   },
   repaired: (now, { member, keyspace, after, subranges }: OfRepair) => {
@@ -89,12 +93,24 @@ export const {
   },
 });
 
+/** A node that answers CQL may be cut off or out of gossip, so without gossip no node can be counted as a live replica. */
+export function checkGossipRead({ nodes }: CassandraSnapshot): Sentence | null {
+  const unread = nodes
+    .filter(isServing)
+    .filter(({ readings }) => readings.gossip.kind !== "value" || readings.outbound.kind !== "value");
+  return unread.length === 0
+    ? null
+    : sentence("cassandra/gossip-unread", { members: unread.map(({ member }) => member).join(", ") });
+}
+
 function refusedWithout(now: CassandraSnapshot, member: string, levels: readonly Sparing[]): Sentence | null {
   if (now.ring === null) return sentence("cassandra/no-ring");
   // Cassandra has some of its own, so none means that they were not read.
   if (now.keyspaces.length === 0) return sentence("cassandra/table.keyspaces.empty");
   const refused = levels.filter((one) => one.refusesWithout(member));
-  return refused.length === 0 ? null : sentence("cassandra/rows-at-risk", { member, keyspaces: sparingText(refused) });
+  return refused.length === 0
+    ? checkGossipRead(now)
+    : sentence("cassandra/rows-at-risk", { member, keyspaces: sparingText(refused) });
 }
 
 /** Why a node can be neither drained nor repaired by button. */

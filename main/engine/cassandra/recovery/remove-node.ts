@@ -5,6 +5,7 @@ import { layout, nothingToDo } from "../../shared/member-process";
 import { isServing, noRing, type CassandraSnapshot, type Node, type Place } from "../snapshot";
 import { checks, holds, nodetoolObjections } from "./judges";
 import { copyMs, identityOf, keyspacesTooWide, leavingPreview, rowsLost } from "./leaving";
+import { buildNodetoolScript } from "./nodetool";
 import { barredStep } from "./own-disks";
 import { placeNamed } from "./ring-checks";
 import { nodesInRing } from "./whole-ring";
@@ -77,18 +78,17 @@ function objectionsTo(snapshot: CassandraSnapshot, place: Place): readonly Sente
 
 /** A node takes another one for alive until some ten seconds after its end, and refuses to remove it that long (5.0). */
 const removeScript = `tries=30
-until "$1" status | grep -qE "^D.* $2 " || [ "$tries" = 0 ]; do tries=$((tries - 1)); sleep 2; done
-exec "$1" removenode "$2"`;
+until nodetool status | grep -qE "^D.* $1 " || [ "$tries" = 0 ]; do tries=$((tries - 1)); sleep 2; done
+nodetool removenode "$1"`;
 
 function removeStep(place: Place, by: Node): Step {
-  const { nodetool, account } = by.site.settings;
   const { name: member, told } = place;
   return {
     title: sentence("cassandra/step.remove", { member, by: by.member }),
     node: by.node,
     effect: {
       kind: "run",
-      command: { argv: ["/bin/sh", "-c", removeScript, "sh", nodetool, told.hostId], runAs: account },
+      command: buildNodetoolScript(by, removeScript, told.hostId),
     },
     changes: true,
     deadlineMs: copyMs,

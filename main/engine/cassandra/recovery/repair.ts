@@ -6,6 +6,7 @@ import { copiesOf } from "../ring";
 import type { CassandraSnapshot, Node } from "../snapshot";
 import { spanText } from "../subranges";
 import { checks, holds, nodetoolObjections } from "./judges";
+import { buildNodetoolScript } from "./nodetool";
 import { leftOfRound, subrangesToRepair, type Subrange } from "./repair-round";
 import { nodesInRing } from "./whole-ring";
 
@@ -76,17 +77,16 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
 };
 
 /** After each subrange it rests for a quarter of the time that it took: the busier the nodes, the longer compactions have to catch up. */
-const repairScript = `nodetool=$1 keyspace=$2; shift 2
+const repairScript = `keyspace=$1; shift
 while [ $# -gt 0 ]; do
  IFS=. read -r begun _ </proc/uptime
- "$nodetool" repair --full -st "$1" -et "$2" "$keyspace" || exit
+ nodetool repair --full -st "$1" -et "$2" "$keyspace" || exit
  IFS=. read -r ended _ </proc/uptime
  sleep $(((ended - begun) / 4)); shift 2
 done`;
 
 function repairStep(by: Node, keyspace: string, subranges: readonly Subrange[]): Step {
-  const { member, node, site } = by;
-  const { nodetool, account } = site.settings;
+  const { member, node } = by;
   const tokens = subranges.flatMap(({ from, to }) => [String(from), String(to)]);
   const after = goodRepairs(by, keyspace).reduce((latest, { startedAt }) => Math.max(latest, startedAt), 0);
   return {
@@ -94,7 +94,7 @@ function repairStep(by: Node, keyspace: string, subranges: readonly Subrange[]):
     node,
     effect: {
       kind: "run",
-      command: { argv: ["/bin/sh", "-c", repairScript, "sh", nodetool, keyspace, ...tokens], runAs: account },
+      command: buildNodetoolScript(by, repairScript, keyspace, ...tokens),
     },
     changes: true,
     deadlineMs: repairMs,

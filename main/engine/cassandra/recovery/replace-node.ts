@@ -2,6 +2,7 @@ import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction, Step } from "../../engine";
 import { keepDown } from "../../shared/keep-down";
 import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
+import { controlEffect } from "../../shared/service";
 import { controlOf } from "../../shared/service-control";
 import { isRemoved } from "../away";
 import { loadToldOf } from "../moves";
@@ -57,7 +58,9 @@ function objectionsTo(snapshot: CassandraSnapshot, node: Node): readonly Sentenc
   const { member, site } = node;
   const place = placeIn(snapshot, member);
   if (place === null || isRemoved(snapshot, node)) return [sentence("cassandra/has-no-tokens", { member })];
-  const isUnit = controlOf(site.settings.control)?.kind === "systemd";
+  const control = controlOf(site.settings.control);
+  // The option is passed through a drop-in of a system unit.
+  const isUnit = control?.kind === "systemd" && control.user === undefined;
   const reasons = [
     // Its address may have gone to another host, where it serves.
     checks.isDown(snapshot, identityOf(place)),
@@ -106,10 +109,12 @@ function startAnew(place: Place, node: Node): Step {
   return {
     title: sentence("cassandra/step.replace", { member }),
     node: node.node,
-    effect: {
-      kind: "run",
-      command: { argv: ["/bin/sh", "-c", startScript, "sh", unit, options, port], runAs: "root" },
-    },
+    effect: controlEffect(
+      { argv: ["/bin/sh", "-c", startScript, "sh", unit, options, port], runAs: "root" },
+      "start",
+      control ?? { kind: "systemd", unit },
+      site.settings.account,
+    ),
     changes: true,
     deadlineMs: copyMs,
     preconditions: [

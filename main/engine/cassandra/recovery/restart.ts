@@ -3,7 +3,7 @@ import type { RecoveryAction } from "../../engine";
 import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
 import { awayTooLong, hasServedFor, isRemoved, missesWritesMs } from "../away";
 import { nodeIn, schemaSharers, type CassandraSnapshot, type Node } from "../snapshot";
-import { checks, holds } from "./judges";
+import { checks, holds, checkGossipRead } from "./judges";
 import { thinKeyspaces } from "./sparing";
 import { restartSteps, servesWithinMs } from "./steps";
 import { changingPlace } from "./whole-ring";
@@ -17,6 +17,7 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
     "cassandra/NodeHung",
     "cassandra/GossipStopped",
     "cassandra/NobodyServes",
+    "cassandra/LoginsUnavailable",
     "cassandra/RowsRefused",
     "cassandra/SchemasDiffer",
   ],
@@ -31,7 +32,7 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
     const node = nodeIn(snapshot, target);
     if (node === null) return nothingToDo;
     const isRunning = node.standing.kind === "normal";
-    const back = [holds.serves(target)];
+    const back = [checkGossipRead(snapshot) === null ? holds.serves(target) : holds.answers(target)];
     return {
       steps: restartSteps(node, isRunning ? [holds.rowsWithout(target)] : [], back),
       warnings: isRunning ? stopWarnings(snapshot, target) : startWarnings(snapshot, node),

@@ -3,6 +3,7 @@ import type { Condition, Step } from "../../engine";
 import { hungPid, processSteps } from "../../shared/member-process";
 import type { Node } from "../snapshot";
 import { holds } from "./judges";
+import { buildNodetoolCommand } from "./nodetool";
 
 /** A node reads its commit log before it serves, which takes minutes where that is large. */
 export const servesWithinMs = 900_000;
@@ -10,26 +11,27 @@ export const servesWithinMs = 900_000;
 /** Draining writes everything to the disk, which a slow one needs its time for. */
 export const nodeSteps = processSteps("cassandra", holds, { stopMs: 600_000, startMs: servesWithinMs });
 
-/**
- * Where nodetool may not log in the stop alone does: Cassandra then closes by itself, and only its next start takes longer. Its path was read off
- * a process, so whoever may stop the service does not run it as more than the service's own account.
- */
-const drainScript = '"$1" drain; shift; exec "$@"';
-const drainAsRootScript = 'runuser -u "$1" -- "$2" drain; shift 2; exec "$@"';
+/** Runs the arguments before `--then`, whether they succeed or not, and then those after it. */
+const inSequence = `(first=1; for word; do [ -z "$first" ] || set --; first=; [ "$word" != --then ] || break; set -- "$@" "$word"; done; "$@")
+while [ "$1" != --then ]; do shift; done; shift; exec "$@"`;
 
-/** Stops a node after it has written everything to its disk and taken leave of the others. */
+/**
+ * Stops a node after it has flushed its data and left gossip. If nodetool cannot log in, the stop alone does the same in Cassandra's
+ * shutdown hook. The path of nodetool comes from a process, so it never runs with more rights than the node's own account.
+ */
 export function drainAndStop(node: Node, preconditions: readonly Condition[]): Step {
   const stop = nodeSteps.stop(node, preconditions);
-  const { nodetool, account } = node.site.settings;
-  if (nodetool === "" || stop.effect.kind !== "run") return stop;
+  if (node.site.settings.nodetool === "" || stop.effect.kind !== "run") return stop;
   const { command } = stop.effect;
-  const drain = command.runAs === "root" ? [drainAsRootScript, "sh", account, nodetool] : [drainScript, "sh", nodetool];
+  const { argv, runAs } = buildNodetoolCommand(node, "drain");
+  if (runAs !== command.runAs && (runAs === undefined || command.runAs !== "root")) return stop;
+  const drain = runAs === undefined || runAs === command.runAs ? argv : ["runuser", "-u", runAs, "--", ...argv];
   return {
     ...stop,
     title: sentence("cassandra/step.drain", { member: node.member }),
     effect: {
-      kind: "run",
-      command: { ...command, argv: ["/bin/sh", "-c", ...drain, ...command.argv] },
+      ...stop.effect,
+      command: { ...command, argv: ["/bin/sh", "-c", inSequence, "sh", ...drain, "--then", ...command.argv] },
     },
   };
 }

@@ -7,8 +7,8 @@ const pausedDegradedRatio = 0.3;
 
 export const heapShort = each("hdfs/HeapShort", "watch", (daemon) => {
   if (daemon.kind !== "namenode" || daemon.answer.kind !== "value") return null;
-  const { heap, pausedRatio } = daemon.answer.value;
-  const usedRatio = heap.usedBytes / heap.maxBytes;
-  if (pausedRatio === null || pausedRatio < pausedWatchRatio || usedRatio < fullRatio) return null;
+  const { heapRatio: usedRatio, pausedRatio } = daemon.answer.value;
+  if (usedRatio === null || pausedRatio === null || pausedRatio < pausedWatchRatio || usedRatio < fullRatio)
+    return null;
   return { facts: { usedRatio, pausedRatio }, level: pausedRatio < pausedDegradedRatio ? "watch" : "degraded" };
 });

@@ -49,7 +49,7 @@ export function ofFileSystem(
 export function ofDataNodes(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,
-  see: (node: ListedDataNode, isGone: boolean, active: NameNode) => Detection["facts"] | null,
+  see: (node: ListedDataNode, isGone: boolean, active: NameNode, snapshot: HdfsSnapshot) => Detection["facts"] | null,
 ): Rule {
   return {
     code,
@@ -60,7 +60,7 @@ export function ofDataNodes(
       return (fileSystemOf(snapshot)?.dataNodes ?? []).flatMap((node): readonly Detection[] => {
         const member = dataNodeMember(snapshot, node);
         const standing = member === null ? null : daemonIn(snapshot, member)?.standing.kind;
-        const facts = see(node, standing === "stopped" || standing === "hung", active);
+        const facts = see(node, standing === "stopped" || standing === "hung", active, snapshot);
         if (facts === null) return [];
         return [
           {

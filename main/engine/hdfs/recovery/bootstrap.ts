@@ -1,9 +1,11 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction, Step } from "../../engine";
+import { findContainer } from "../../shared/control/container";
 import { toolObjections } from "../../shared/hadoop/command-line";
 import { listOf } from "../../shared/hadoop/configuration";
 import { keepDown } from "../../shared/keep-down";
 import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
+import { controlOf } from "../../shared/service-control";
 import { activeOf, hasNoImage, nameNodeIn, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { holds } from "./conditions";
 import { daemonSteps } from "./restart";
@@ -58,6 +60,9 @@ function objectionsTo(nameNode: NameNode): readonly Sentence[] {
   return [
     ...controlObjections("hdfs", nameNode),
     ...toolObjections("hdfs", site),
+    ...(findContainer(controlOf(site.settings.control)) === null
+      ? []
+      : [sentence("hdfs/not-in-container", { member })]),
     ...(nameDirectories === "" || configurationDirectory === ""
       ? [sentence("hdfs/no-name-directories", { member })]
       : []),
@@ -75,7 +80,7 @@ function copyStep(nameNode: NameNode, active: NameNode): Step {
   return {
     ...start,
     title: sentence("hdfs/step.bootstrap", { member, active: active.member }),
-    effect: { kind: "run", command: { argv: ["/bin/sh", "-c", copyAndStart, "sh", ...words], runAs: "root" } },
+    effect: { ...start.effect, command: { argv: ["/bin/sh", "-c", copyAndStart, "sh", ...words], runAs: "root" } },
     preconditions: [holds.stopped(member), holds.active(active.member)],
     undo: { kind: "none", reason: sentence("hdfs/no-undo.bootstrapped", { member }) },
   };

@@ -80,6 +80,15 @@ export const {
   rolesTold: whyRoleUntold,
   standby: (now, { member }: OfMember) =>
     daemonIn(now, member)?.standing.kind === "standby" ? null : sentence("hdfs/not-standby", { member }),
+  observer: (now, { member }: OfMember) =>
+    daemonIn(now, member)?.standing.kind === "observer" ? null : sentence("hdfs/not-observer", { member }),
+  /** A NameNode that starts with missing blocks stays in safe mode. */
+  noneMissing: (now): Sentence | null => {
+    const view = fileSystemOf(now);
+    if (view === null) return sentence("hdfs/no-one-active");
+    const [missing, away] = [view.blocks.missing + view.blocks.unreported, dataNodesAway(now).counted.length];
+    return missing + away === 0 ? null : sentence("hdfs/would-stay-in-safe-mode", { missing, away });
+  },
   /** It says itself that it could become active, and enough JournalNodes hold what was written last. */
   ready: (now, { member }: OfMember): Sentence | null => {
     const nameNode = nameNodeIn(now, member);
@@ -120,8 +129,8 @@ export const {
   blocksWhole: (now): Sentence | null => {
     const view = fileSystemOf(now);
     if (view === null) return sentence("hdfs/no-one-active");
-    const { lowRedundancy, unreported } = view.blocks;
-    const missing = view.blocks.missing + unreported;
+    const lowRedundancy = view.blocks.lowRedundancy + view.blocks.pending;
+    const missing = view.blocks.missing + view.blocks.unreported;
     // For ten minutes and more the NameNode counts the replicas of one that is gone as if they were there.
     const away = dataNodesAway(now).counted;
     return missing + lowRedundancy + away.length === 0
@@ -184,7 +193,10 @@ export const {
     if (answer?.kind !== "value") return sentence("hdfs/not-reported", { member });
     const { blockReports, nameNodes } = answer.value;
     // One that is down tells no state, and takes the list when it is back.
-    const reached = nameNodes.filter(({ state }) => state === "active" || state === "standby").length;
+    // Before 3.3.5 a DataNode reports no states; the NameNodes' own are used then.
+    const reported = nameNodes.map(({ state }) => state).filter((state) => state !== "");
+    const states = reported.length > 0 ? reported : now.nameNodes.map(({ standing }) => standing.kind);
+    const reached = states.filter((state) => ["active", "standby", "observer"].includes(state)).length;
     return reached > 0 && blockReports >= reached ? null : sentence("hdfs/not-reported", { member });
   },
   /** Any one daemon could be missed: all run, a standby could take over, and every block has its replicas. */
@@ -214,8 +226,8 @@ function whyNotWell(now: HdfsSnapshot): Sentence | null {
     ...now.daemons.map((one) => checks.runs(now, one)),
     ...now.nameNodes.flatMap((one) => [
       checks.safeModeOff(now, one),
-      one === active ? null : checks.ready(now, one),
-      controllerOf(now, one) === null ? null : checks.controlled(now, one),
+      one === active || one.standing.kind === "observer" ? null : checks.ready(now, one),
+      controllerOf(now, one) === null || one.standing.kind === "observer" ? null : checks.controlled(now, one),
     ]),
     ...now.journalNodes.map((one) => checks.journalsWithout(now, one)),
     ...now.dataNodes.map((one) => checks.reported(now, one)),

@@ -48,11 +48,15 @@ export const emptyDataNode: RecoveryAction<HdfsSnapshot> = {
     const others = { left: serving.length - 1, replication: replicationOf(snapshot) };
     return serving.map((one) => ({
       target: targetOf(snapshot, one),
-      objections: whyNoPlace({
-        ...others,
-        roomBytes: roomBytes - (one.space?.remainingBytes ?? 0),
-        neededBytes: one.space?.usedBytes ?? 0,
-      }),
+      objections: [
+        ...(one.space === null ? [sentence("probe/not-told")] : []),
+        ...checkErasureCoding(snapshot, serving.length),
+        ...whyNoPlace({
+          ...others,
+          roomBytes: roomBytes - (one.space?.remainingBytes ?? 0),
+          neededBytes: one.space?.usedBytes ?? 0,
+        }),
+      ],
     }));
   },
   plan: (snapshot, target) => planned(snapshot, target, out),
@@ -97,6 +101,12 @@ export function objectionsTo(snapshot: HdfsSnapshot): readonly Sentence[] {
       .filter(({ site }) => site.settings.excludeFile === "")
       .map(({ member }) => sentence("hdfs/no-exclude-file", { member })),
   ];
+}
+
+/** Each block of an erasure-coded group needs its own DataNode. A policy wider than the cluster cannot be in full use. */
+function checkErasureCoding(snapshot: HdfsSnapshot, servingCount: number): readonly Sentence[] {
+  const widths = (fileSystemOf(snapshot)?.erasureCoding ?? []).map(({ data, parity }) => data + parity);
+  return widths.includes(servingCount) ? [sentence("hdfs/too-few-for-erasure-coding", { width: servingCount })] : [];
 }
 
 /** Without room for its blocks and a host for each replica it would never be empty. */

@@ -102,6 +102,7 @@ function planned(snapshot: HdfsSnapshot, target: string): PlannedSteps {
   const mark = markOf(snapshot);
   if (journalNode === undefined || mark === null || active?.answer.kind !== "value") return nothingToDo;
   const { blockPoolId, version } = active.answer.value;
+  if (version === null) return { ...nothingToDo, objections: [sentence("discover/version-unknown")] };
   const formatted: Step = {
     title: sentence("hdfs/step.format", { member: target }),
     node: journalNode.node,

@@ -1,6 +1,8 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { Condition, RecoveryAction } from "../../engine";
 import { controlObjections, hungPid, isUnknown, layout, nothingToDo, processSteps } from "../../shared/member-process";
+import { findForeignClusterId } from "../away";
+import { findEditsBacklog } from "../health/service";
 import {
   activeOf,
   controllerOf,
@@ -10,6 +12,7 @@ import {
   journalsGone,
   type AnyDaemon,
   type HdfsSnapshot,
+  hasSingleNameNode,
 } from "../snapshot";
 import { checks, holds } from "./conditions";
 import { beginSegment, whyNoSegment } from "./journals";
@@ -26,6 +29,7 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
     "hdfs/FailoverControllerStopped",
     "hdfs/JournalNodeStopped",
     "hdfs/DataNodeStopped",
+    "hdfs/SecondaryStopped",
     "hdfs/DaemonHung",
     "hdfs/JournalQuorumLost",
     "hdfs/NoActiveNameNode",
@@ -38,6 +42,7 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
       "hdfs/FailoverControllerStopped",
       "hdfs/JournalNodeStopped",
       "hdfs/DataNodeStopped",
+      "hdfs/SecondaryStopped",
     ],
   },
 
@@ -55,7 +60,11 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
     if (daemon === null) return nothingToDo;
     const isThere = daemon.standing.kind !== "stopped" && hungPid(daemon) === null;
     const active = activeOf(snapshot);
-    const back = [holds.runs(target), ...(daemon.kind === "datanode" && active !== null ? [holds.heard(target)] : [])];
+    const back = [
+      holds.runs(target),
+      ...(daemon.kind === "datanode" && active !== null ? [holds.heard(target)] : []),
+      ...(isThere && daemon === active ? [holds.safeModeOff(target)] : []),
+    ];
     // Otherwise it is given nothing for up to two minutes. The start of a dead one must not hang on a Kerberos ticket.
     const segment =
       daemon.kind === "journalnode" &&
@@ -68,8 +77,7 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
     const unread = unreadBeside(snapshot, daemon);
     return {
       steps: [...daemonSteps.restart(daemon, isThere ? safeTo(snapshot, daemon) : [], back), ...segment],
-      warnings:
-        isThere && daemon.kind === "namenode" ? [sentence("hdfs/warning.no-standby", { member: target })] : unread,
+      warnings: daemon.kind === "namenode" ? listNameNodeWarnings(snapshot, daemon) : unread,
       ...(unread.length > 0 && { risk: "R3" }),
       assumptions: layout("hdfs", snapshot.nameNodes),
       goal,
@@ -77,12 +85,27 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
   },
 };
 
+/** What the operator should know before a NameNode is stopped or started. */
+export function listNameNodeWarnings(snapshot: HdfsSnapshot, { member, standing }: AnyDaemon): readonly Sentence[] {
+  const count = findEditsBacklog(snapshot);
+  const slowStart = count === null ? [] : [sentence("hdfs/warning.slow-start", { member, count })];
+  if (standing.kind === "stopped" || standing.kind === "hung") return slowStart;
+  if (hasSingleNameNode(snapshot)) return [sentence("hdfs/warning.only-namenode", { member }), ...slowStart];
+  const code = standing.kind === "observer" ? "hdfs/warning.observer" : "hdfs/warning.no-standby";
+  return [sentence(code, { member }), ...slowStart];
+}
+
 /** What must be so right before a running daemon is stopped. */
-function safeTo(snapshot: HdfsSnapshot, { kind, member }: AnyDaemon): readonly Condition[] {
+function safeTo(snapshot: HdfsSnapshot, { kind, member, standing }: AnyDaemon): readonly Condition[] {
   const active = activeOf(snapshot);
   switch (kind) {
     case "namenode":
-      return active === null ? [] : [holds.active(active.member), holds.standby(member)];
+      if (hasSingleNameNode(snapshot)) return [holds.active(member), holds.safeModeOff(member), holds.noneMissing()];
+      return active === null
+        ? []
+        : [holds.active(active.member), standing.kind === "observer" ? holds.observer(member) : holds.standby(member)];
+    case "secondarynamenode":
+      return [];
     case "zkfc":
       return active === null ? [] : [holds.active(active.member)];
     case "journalnode":
@@ -96,6 +119,8 @@ function objectionsTo(snapshot: HdfsSnapshot, daemon: AnyDaemon): readonly Sente
   const { member, standing } = daemon;
   const always = controlObjections("hdfs", daemon);
   if (isUnknown(standing)) return [...always, sentence("hdfs/not-read", { member })];
+  if (daemon.kind === "datanode" && findForeignClusterId(snapshot, daemon) !== null)
+    return [...always, sentence("hdfs/of-another-cluster", { member })];
   const needs = journalQuorum(snapshot) ?? 0;
   const has = journalCount(snapshot) - journalsGone(snapshot).length;
   // It would end itself again.
@@ -111,7 +136,11 @@ function whyNotStopped(snapshot: HdfsSnapshot, daemon: AnyDaemon): Sentence | nu
   switch (daemon.kind) {
     case "namenode":
       if (active === null) return sentence("hdfs/no-one-active");
+      if (hasSingleNameNode(snapshot)) return checks.safeModeOff(snapshot, { member }) ?? checks.noneMissing(snapshot);
+      if (daemon.standing.kind === "observer") return null;
       return active === daemon ? sentence("hdfs/is-active", { member }) : checks.standby(snapshot, { member });
+    case "secondarynamenode":
+      return null;
     case "zkfc":
       // When it goes, its NameNode loses the active role.
       if (active === null) return sentence("hdfs/no-one-active");
@@ -126,7 +155,7 @@ function whyNotStopped(snapshot: HdfsSnapshot, daemon: AnyDaemon): Sentence | nu
   }
 }
 
-const startOrder = ["journalnode", "namenode", "zkfc", "datanode"];
+const startOrder = ["journalnode", "namenode", "zkfc", "datanode", "secondarynamenode"];
 
 /** A finding of the whole cluster offers the first target: one that is down, and that the others need. */
 function turnOf({ kind, standing }: AnyDaemon): number {

@@ -2,10 +2,10 @@ import { sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
 import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
 import { leadersTurn, oneAfterTheOther, turnOf, turnsBy, type Turn } from "../../shared/one-after-the-other";
-import { activeOf, controllerOf, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { activeOf, controllerOf, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
 import { checks, holds } from "./conditions";
 import { failover } from "./failover";
-import { daemonSteps, restartDaemon } from "./restart";
+import { daemonSteps, restartDaemon, listNameNodeWarnings } from "./restart";
 
 /** The only target there is: all DataNodes. */
 const everyone = "all";
@@ -58,11 +58,14 @@ export const rollingRestart = oneAfterTheOther<HdfsSnapshot>({
   turns: (snapshot) => {
     const active = activeOf(snapshot);
     if (active === null) return [];
-    const standbys = snapshot.nameNodes.filter((one) => one !== active);
+    if (hasSingleNameNode(snapshot))
+      return turnsBy(restartDaemon, snapshot, [...snapshot.daemons.filter((one) => one !== active), active]);
+    const others = snapshot.nameNodes.filter((one) => one !== active);
+    const standbys = others.filter(({ standing }) => standing.kind !== "observer");
     const last = standbysTurn(snapshot, active);
     return [
       ...turnsBy(restartDaemon, snapshot, snapshot.journalNodes),
-      ...standbys.map((one) => standbysTurn(snapshot, one)),
+      ...others.map((one) => standbysTurn(snapshot, one)),
       ...turnsBy(restartDaemon, snapshot, snapshot.dataNodes),
       leadersTurn(active.member, turnsBy(failover, snapshot, standbys), last.objections, ({ steps }) => [
         ...steps,
@@ -74,15 +77,20 @@ export const rollingRestart = oneAfterTheOther<HdfsSnapshot>({
 
 /** With its failover controller in one turn: that of an active NameNode must not be left over for a run that goes on later. */
 function standbysTurn(snapshot: HdfsSnapshot, nameNode: NameNode): Turn {
-  const { member } = nameNode;
+  const { member, standing } = nameNode;
+  const isObserver = standing.kind === "observer";
+  const role = isObserver ? holds.observer(member) : holds.standby(member);
   const both = [nameNode, controllerOf(snapshot, nameNode)].filter((one) => one !== null);
   return {
     member,
     objections: both.flatMap((one) => controlObjections("hdfs", one)),
     plan: () => ({
       ...nothingToDo,
-      steps: both.flatMap((one) => daemonSteps.restart(one, [holds.standby(member)], [holds.runs(one.member)])),
-      warnings: [sentence("hdfs/warning.no-standby", { member })],
+      steps: (isObserver ? both.toReversed() : both).flatMap((one) =>
+        // An observer returns as a standby unless it is configured otherwise, so its failover controller goes first.
+        daemonSteps.restart(one, [role], [holds.runs(one.member)]),
+      ),
+      warnings: listNameNodeWarnings(snapshot, nameNode),
     }),
   };
 }

@@ -90,9 +90,22 @@ function objectionsTo(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Sent
   return [
     // It would be back in it at once.
     ...(unfit === null ? [] : [sentence("hdfs/says-not-ready", { member, said: unfit })]),
+    ...snapshot.nameNodes.flatMap((one) => checkFreeSpace(one) ?? []),
     ...(endsByHand(nameNode) ? [] : [sentence("hdfs/safe-mode-has-reason", { member, said: answer.value.safeMode })]),
     ...(missing > 0 ? [sentence("hdfs/blocks-missing", { count: missing })] : []),
   ];
+}
+
+/** A NameNode that is short of space returns to safe mode within seconds. Its HA health check proves the space; otherwise its disks must. */
+function checkFreeSpace(nameNode: NameNode): Sentence | null {
+  const { member, health, freeBytes, site } = nameNode;
+  if (!isInIt(nameNode, reasons.forWantOfRoom) || health?.kind === "value" || whyUnfit(health) !== null) return null;
+  if (freeBytes === null) return sentence("hdfs/no-name-directories", { member });
+  if (freeBytes.kind !== "value") return sentence("hdfs/free-space-unread", { member });
+  const { reservedBytes } = site.settings;
+  return freeBytes.value >= reservedBytes
+    ? null
+    : sentence("hdfs/disk-still-low", { member, freeBytes: freeBytes.value, reservedBytes });
 }
 
 export function setSafeMode({ site }: NameNode, action: keyof typeof actions): Effect {

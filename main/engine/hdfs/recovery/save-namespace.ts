@@ -1,7 +1,7 @@
 import { sentence } from "../../../../contract/sentence";
 import type { RecoveryAction, Step } from "../../engine";
 import { layout, nothingToDo } from "../../shared/member-process";
-import { activeOf, nameNodeIn, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { activeOf, nameNodeIn, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
 import { dfsAdmin } from "./admin";
 import { checks, holds } from "./conditions";
 import { setSafeMode } from "./safe-mode";
@@ -17,7 +17,7 @@ const saveMs = 30 * 60_000;
 export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/save-namespace",
   risk: "R1",
-  answers: ["hdfs/CheckpointOld"],
+  answers: ["hdfs/CheckpointOld", "hdfs/EditsPileUp"],
   verifyWithinMs: 60_000,
 
   objections: (snapshot) => (activeOf(snapshot) === null ? [sentence("hdfs/no-one-active")] : []),
@@ -38,7 +38,9 @@ export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
       steps: [enter(nameNode), save(nameNode, [saved]), leave(nameNode)],
       warnings: [
         isActive
-          ? sentence("hdfs/warning.no-writes", { member: target })
+          ? sentence(hasSingleNameNode(snapshot) ? "hdfs/warning.writes-fail" : "hdfs/warning.no-writes", {
+              member: target,
+            })
           : sentence("hdfs/warning.no-takeover", { member: target }),
       ],
       assumptions: layout("hdfs", snapshot.nameNodes),

@@ -1,20 +1,23 @@
 import type { FindingCode } from "../../../../contract/health";
 import type { Detection, HealthRule } from "../../engine";
 import { whereAnswersDiffer } from "../../shared/member-rule";
+import { markUnmonitoredRule } from "../../shared/unmonitored";
 import { quorumEvidence } from "../quorum";
-import { nameOf, unwatchedIn, usesZooKeeper, type KafkaSnapshot } from "../snapshot";
+import { nameOf, unwatchedIn, usesZooKeeper, type KafkaSnapshot, isControllerConfirmed } from "../snapshot";
 import { firstOf } from "../told";
 
 type Rule = HealthRule<KafkaSnapshot>;
 
 /** How the cluster is set up, where that will matter one day. */
 export const setupRules: readonly Rule[] = [
-  ofCluster("kafka/ServersUnwatched", (snapshot) => {
-    const unwatched = unwatchedIn(snapshot);
-    if (unwatched.length === 0) return null;
-    const told = snapshot.layout === null ? [] : [snapshot.layout.from.layout.evidence.id];
-    return { facts: { members: firstOf(unwatched) }, evidence: [...told, ...quorumEvidence(snapshot)] };
-  }),
+  markUnmonitoredRule(
+    ofCluster("kafka/ServersUnwatched", (snapshot) => {
+      const unwatched = unwatchedIn(snapshot);
+      if (unwatched.length === 0) return null;
+      const told = snapshot.layout === null ? [] : [snapshot.layout.from.layout.evidence.id];
+      return { facts: { members: firstOf(unwatched) }, evidence: [...told, ...quorumEvidence(snapshot)] };
+    }),
+  ),
   ofCluster("kafka/UncleanElectionAllowed", ({ layout }) => {
     const configs = layout?.from.configs;
     if (configs?.kind !== "value" || configs.value.unclean.length === 0) return null;
@@ -42,7 +45,9 @@ export const setupRules: readonly Rule[] = [
     return { facts: { release, finalized }, evidence: told.map(({ evidence }) => evidence) };
   }),
   ofCluster("kafka/RunsWithZooKeeper", (snapshot) =>
-    usesZooKeeper(snapshot) ? { facts: {}, evidence: snapshot.servers.map(({ served }) => served.evidence.id) } : null,
+    usesZooKeeper(snapshot) && snapshot.zooKeeperOutage === null && !isControllerConfirmed(snapshot)
+      ? { facts: {}, evidence: snapshot.servers.map(({ served }) => served.evidence.id) }
+      : null,
   ),
 ];
 

@@ -10,6 +10,7 @@ import { whyNotGone, whyNotSet } from "../throttle";
 import type { OpenTransaction } from "../transactions";
 import { kafkaVoting, keepsUp } from "../quorum";
 import { controllersOf, heldBy, notPreferred, serverIn, type KafkaSnapshot } from "../snapshot";
+import { checkZooKeeperController } from "./zookeeper-mode";
 
 /** Partitions that get other replicas, as `placementText` writes them. */
 interface OfPlacement {
@@ -60,6 +61,8 @@ export const {
     const server = serverIn(now, member);
     if (server === null || !server.site.settings.isBroker) return null;
     if (now.layout === null) return sentence("kafka/partitions-untold");
+    const unconfirmed = checkZooKeeperController(now);
+    if (unconfirmed !== null) return unconfirmed;
     const count = heldBy(now, server.nodeId).dependent;
     return count === 0 ? null : sentence("kafka/partitions-depend", { member, count });
   },
@@ -75,12 +78,14 @@ export const {
       count += Number(!replicas.every(isOutside) && inSync.filter(stays).length < (least ?? Infinity));
     }
     if (short > 0) return sentence("kafka/some-lacking", { count: short });
-    return count === 0 ? null : sentence("kafka/partitions-depend", { member: members, count });
+    return count === 0
+      ? checkZooKeeperController(now)
+      : sentence("kafka/partitions-depend", { member: members, count });
   },
   noneLacking: (now) => {
     if (now.layout === null) return sentence("kafka/partitions-untold");
     const count = now.partitions.filter(({ lacking }) => lacking.length > 0).length;
-    return count === 0 ? null : sentence("kafka/some-lacking", { count });
+    return count === 0 ? checkZooKeeperController(now) : sentence("kafka/some-lacking", { count });
   },
   /** A broker that is being emptied may be dead: its copies are made anew. */
   noneLackingElsewhere: (now, { member }: OfMember) => {

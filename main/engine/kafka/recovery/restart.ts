@@ -2,7 +2,7 @@ import type { Sentence } from "../../../../contract/sentence";
 import { sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
 import { controlObjections, isUnknown, layout, nothingToDo } from "../../shared/member-process";
-import { serverIn, type KafkaSnapshot, type Server } from "../snapshot";
+import { serverIn, type KafkaSnapshot, type Server, isControllerConfirmed } from "../snapshot";
 import { checks, holds } from "./judges";
 import { serverSteps } from "./steps";
 
@@ -24,7 +24,8 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
     const server = serverIn(snapshot, target);
     if (server === null) return nothingToDo;
     // With nobody leading the controllers, a server that is started can only wait for the others.
-    const back = snapshot.quorum === null ? holds.runs(target) : holds.serves(target);
+    const back =
+      snapshot.quorum === null && !isControllerConfirmed(snapshot) ? holds.runs(target) : holds.serves(target);
     const isGone = server.standing.kind === "stopped" || server.standing.kind === "hung";
     return {
       steps: serverSteps.restart(server, isGone ? [] : [holds.writesWithout(target), holds.majorityWithout(target)], [

@@ -2,7 +2,7 @@ import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { controlObjections, isUnknown, layout, nothingToDo } from "../../shared/member-process";
 import { byRack, namesIn, turnOf } from "../../shared/one-after-the-other";
-import { controllersOf, speakerIn, unwatchedIn, type KafkaSnapshot, type Server } from "../snapshot";
+import { controllersOf, speakerIn, unwatchedIn, type KafkaSnapshot, type Server, usesZooKeeper } from "../snapshot";
 import { firstOf } from "../told";
 import { checks, holds } from "./judges";
 import { electStep, patientSteps } from "./steps";
@@ -62,11 +62,17 @@ function planOf(snapshot: KafkaSnapshot, batches: readonly (readonly Server[])[]
   if (speaker === null) return nothingToDo;
   const unwatched = unwatchedIn(snapshot);
   const leftOut = unwatched.length === 0 ? [] : [sentence("kafka/warning.unwatched", { members: firstOf(unwatched) })];
+  // With ZooKeeper the election must go to the controller, and which broker that will be is not known yet.
+  const elects = !usesZooKeeper(snapshot);
   return {
-    steps: [...batches.flatMap(stepsOf), electStep(speaker, null)],
-    warnings: [...leftOut, sentence("kafka/warning.each-moves")],
+    steps: [...batches.flatMap(stepsOf), ...(elects ? [electStep(speaker, null)] : [])],
+    warnings: [...leftOut, sentence(elects ? "kafka/warning.each-moves" : "kafka/warning.elect-afterwards")],
     assumptions: layout("kafka", snapshot.servers),
-    goal: [holds.noneLacking(), ...snapshot.servers.map(({ member }) => holds.serves(member)), holds.preferredLead()],
+    goal: [
+      holds.noneLacking(),
+      ...snapshot.servers.map(({ member }) => holds.serves(member)),
+      ...(elects ? [holds.preferredLead()] : []),
+    ],
   };
 }
 
@@ -97,7 +103,9 @@ function risksWithout(snapshot: KafkaSnapshot, member: string): readonly Sentenc
 }
 
 /** Each change of the leading controller costs a moment: there is one when it goes last. */
-function inOrder({ servers, quorum }: KafkaSnapshot): readonly Server[] {
-  const leads = ({ nodeId }: Server): boolean => nodeId === quorum?.leader;
+function inOrder(snapshot: KafkaSnapshot): readonly Server[] {
+  const { servers, quorum } = snapshot;
+  const controller = usesZooKeeper(snapshot) ? snapshot.layout?.from.nodeId : quorum?.leader;
+  const leads = ({ nodeId }: Server): boolean => nodeId === controller;
   return [...servers.filter((one) => !leads(one)), ...servers.filter(leads)];
 }

@@ -1,6 +1,7 @@
 import { sentence } from "../../../../contract/sentence";
 import { parseHttpAnswer } from "../../../probe/parse/http-answer";
 import { parseJsonObject, type JsonObject } from "../../../probe/parse/json";
+import { readOptional, requireField } from "../../../probe/parse/optional";
 import { NotThere, type HttpCall, type HttpLogin } from "../../../probe/probe";
 
 /** What a daemon measures, by the names of its beans. */
@@ -20,6 +21,9 @@ export function beansCall(login: HttpLogin): HttpCall {
   return { kind: "http", login, method: "GET", path: "/jmx?qry=Hadoop:*" };
 }
 
+/** Hadoop writes a bare NaN for an average of no samples, which is not JSON. */
+const nonFinite = /(" ?: ?)-?(?:NaN|Infinity)(?=\s*[,}])/g;
+
 /**
  * ```
  * { "beans" : [ { "name" : "Hadoop:service=NameNode,name=NameNodeStatus", "State" : "active", …
@@ -30,7 +34,7 @@ export function parseBeans(what: string, text: string): Beans {
   if (status === 401) throw new NotThere(sentence("probe/wants-kerberos"));
   if (status !== 200) throw new NotThere(sentence("probe/answered-status", { status }));
   const beans = new Map<string, JsonObject>(
-    parseJsonObject(what, body)
+    requireField(what, parseJsonObject(what, body.replace(nonFinite, "$1null")), "beans")
       .objects("beans")
       .map((bean) => [/,name=(.*)$/.exec(bean.text("name"))?.[1] ?? "", bean] as const),
   );
@@ -43,42 +47,41 @@ export function parseBeans(what: string, text: string): Beans {
   };
 }
 
-/** How busy a daemon is. */
+/** How busy a daemon is. A metric that it does not report is null. */
 export interface Load {
-  readonly heap: { readonly usedBytes: number; readonly maxBytes: number };
-  /** Over all its ports, the slowest one's times; null where it counts none, as a ResourceManager that was active once (3.4). */
+  readonly heapRatio: number | null;
+  /** Over all its ports, with the slowest port's times; null if it counts none, as a ResourceManager that was active once (3.4). */
   readonly calls: {
-    readonly waiting: number;
-    /** Handlers that are at work on a call; null before 3.3.5. */
+    readonly waiting: number | null;
+    /** Busy handlers; reported since 3.3.5. */
     readonly handled: number | null;
-    readonly connections: number;
-    readonly queueMs: number;
-    readonly takesMs: number;
+    readonly connections: number | null;
+    readonly queueMs: number | null;
+    readonly takesMs: number | null;
   } | null;
 }
-
-const mebibyte = 1 << 20;
 
 /** Null while it starts. */
 export function loadIn({ bean, beansLike }: Beans): Load | null {
   const [memory, ports] = [bean("JvmMetrics"), beansLike("RpcActivityForPort")];
   if (memory === null) return null;
-  const sum = (name: string): number => ports.reduce((total, port) => total + port.count(name), 0);
-  const most = (name: string): number => Math.max(...ports.map((port) => port.number(name)));
+  const sum = (name: string): number | null =>
+    readOptional(() => ports.reduce((total, port) => total + port.count(name), 0));
+  const max = (name: string): number | null => readOptional(() => Math.max(...ports.map((port) => port.number(name))));
   return {
-    heap: {
-      usedBytes: memory.number("MemHeapUsedM") * mebibyte,
-      maxBytes: memory.number("MemHeapMaxM") * mebibyte,
-    },
+    heapRatio: readOptional(() => {
+      const maxMb = memory.number("MemHeapMaxM");
+      return maxMb > 0 ? memory.number("MemHeapUsedM") / maxMb : null;
+    }),
     calls:
       ports.length === 0
         ? null
         : {
             waiting: sum("CallQueueLength"),
-            handled: ports.every((port) => port.has("NumInProcessHandler")) ? sum("NumInProcessHandler") : null,
+            handled: sum("NumInProcessHandler"),
             connections: sum("NumOpenConnections"),
-            queueMs: most("RpcQueueTimeAvgTime"),
-            takesMs: most("RpcProcessingTimeAvgTime"),
+            queueMs: max("RpcQueueTimeAvgTime"),
+            takesMs: max("RpcProcessingTimeAvgTime"),
           },
   };
 }

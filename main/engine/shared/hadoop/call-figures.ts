@@ -1,8 +1,9 @@
 import type { Unit } from "../../../../contract/figure";
 import type { NamedFigure } from "../../../../contract/health";
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/sentence";
 import type { Reading } from "../../../probe/probe";
 import { figureOf } from "../figure-of";
+import { orNotReported } from "../not-reported";
 import { notableRise } from "../notable-rise";
 import type { Load } from "./beans";
 import type { HadoopEngine } from "./messages";
@@ -12,16 +13,16 @@ export function callFigures(engine: HadoopEngine, answer: Reading<Load>): readon
   const said = (
     name: "waiting" | "handlers" | "queueTime" | "callTime" | "connections",
     unit: Unit,
-    pick: (calls: NonNullable<Load["calls"]>) => number | Sentence,
+    pick: (calls: NonNullable<Load["calls"]>) => number | null,
   ): NamedFigure => ({
     name: `${engine}/figure.${name}`,
     figure: figureOf(answer, unit, ({ calls }) =>
-      calls === null ? sentence(`${engine}/calls-uncounted`) : pick(calls),
+      calls === null ? sentence(`${engine}/calls-uncounted`) : orNotReported(pick(calls)),
     ),
   });
   return [
     { ...said("waiting", "count", ({ waiting }) => waiting), notableRise: notableRise.waiting },
-    said("handlers", "count", ({ handled }) => handled ?? sentence("probe/not-told")),
+    said("handlers", "count", ({ handled }) => handled),
     { ...said("queueTime", "duration", ({ queueMs }) => queueMs), notableRise: notableRise.answerMs },
     { ...said("callTime", "duration", ({ takesMs }) => takesMs), notableRise: notableRise.answerMs },
     said("connections", "count", ({ connections }) => connections),

@@ -1,6 +1,8 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { HadoopCall } from "../../../probe/probe";
 import type { Effect, Operation, RecoveryAction, Step } from "../../engine";
+import { toolCommand } from "../control/container";
+import { controlOf } from "../service-control";
 import type { HadoopEngine } from "./messages";
 
 /** A daemon beside which `hdfs` or `yarn` is run, as its account and with its configuration. */
@@ -12,6 +14,7 @@ export interface ToolSite {
     readonly account: string;
     readonly configurationDirectory: string;
     readonly kerberos: boolean;
+    readonly control: string;
   };
 }
 
@@ -24,7 +27,7 @@ export function byTool({ settings }: ToolSite, words: readonly string[], script?
   const { tool, account, configurationDirectory } = settings;
   const shell = script === undefined ? [] : ["/bin/sh", "-c", script];
   const argv = ["env", `HADOOP_CONF_DIR=${configurationDirectory}`, ...shell, tool, ...words] as const;
-  return { kind: "run", command: { argv, runAs: account } };
+  return { kind: "run", command: toolCommand(controlOf(settings.control), account, argv, "running") };
 }
 
 /** What only the command line can do with Kerberos; else the call, which starts no JVM. */
@@ -80,8 +83,7 @@ function usesTool({ node, effect }: Operation, site: ToolSite): boolean {
   return (
     node === site.node &&
     effect.kind === "run" &&
-    effect.command.runAs === site.settings.account &&
-    effect.command.argv[0] === "env" &&
+    effect.command.argv.includes(`HADOOP_CONF_DIR=${site.settings.configurationDirectory}`) &&
     effect.command.argv.includes(site.settings.tool)
   );
 }

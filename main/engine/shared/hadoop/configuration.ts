@@ -14,6 +14,7 @@ export const deprecatedKeys: ReadonlyMap<string, string> = new Map([
   ["dfs.https.address", "dfs.namenode.https-address"],
   ["dfs.secondary.http.address", "dfs.namenode.secondary.http-address"],
   ["dfs.name.dir", "dfs.namenode.name.dir"],
+  ["dfs.data.dir", "dfs.datanode.data.dir"],
   ["dfs.name.edits.dir", "dfs.namenode.edits.dir"],
   ["dfs.federation.nameservices", "dfs.nameservices"],
   ["dfs.federation.nameservice.id", "dfs.nameservice.id"],

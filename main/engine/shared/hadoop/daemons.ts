@@ -1,7 +1,12 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { NodeAccess } from "../../../ssh/access";
 import type { DiscoveryAsk, HostProcess } from "../../engine";
+import { findContainer } from "../control/container";
+import { findSystemProperty, mapAddress, mapToHost, resolvePath } from "../java-process";
+import { readAsOwner } from "../read-as-owner";
+import type { ServiceControl } from "../service-control";
 import { parseConfiguration, type HadoopConfiguration, deprecatedKeys, type Variables } from "./configuration";
+import { findHadoopControl } from "./launch";
 import type { HadoopEngine } from "./messages";
 import { defineSiteFilter } from "./site-filter";
 
@@ -16,6 +21,9 @@ export interface HadoopDaemon {
   readonly logFile: string;
   /** The command line of its engine beside it; empty where none is found. */
   readonly tool: string;
+  readonly control: ServiceControl;
+  /** Rights that were missing to read its files. */
+  readonly problems: readonly Sentence[];
 }
 
 /** Every setting that discovery reads, as shell patterns. No other property leaves the host. */
@@ -41,6 +49,8 @@ const wantedSettings = [
   "dfs.namenode.hosts.provider.classname",
   "dfs.*address*",
   "dfs.datanode.hostname",
+  "dfs.datanode.data.dir",
+  "dfs.namenode.resource.du.reserved",
   "yarn.http.policy",
   "yarn.resourcemanager.ha.enabled",
   "yarn.resourcemanager.ha.id",
@@ -55,18 +65,19 @@ const wantedSettings = [
 
 /** Where the daemon reads its configuration, and the files there. Cloudera's manager gives each process a directory of its own. */
 const configureScript = `
-pid=$1 home=$2 engine=$3 root=$4
+pid=$1 home=$2 engine=$3 root=$4 directory=$5 daemon=$6 common=$7
 variable() { tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n "s/^$1=//p"; } 2>/dev/null
-directory=; [ "$engine" = hdfs ] || directory=$(variable YARN_CONF_DIR)
-[ "$directory" ] || directory=$(variable HADOOP_CONF_DIR)
-for one in /etc/hadoop/conf "$home/etc/hadoop"; do [ "$directory" ] || [ ! -r "$root$one/core-site.xml" ] || directory=$one; done
+for one in /etc/hadoop/conf "$common/etc/hadoop"; do [ "$directory" ] || [ ! -r "$root$one/core-site.xml" ] || directory=$one; done
 echo "$directory"
 tool=
 for one in "$home/bin/$engine" "/usr/bin/$engine" "/usr/local/bin/$engine"; do [ "$tool" ] || [ ! -x "$root$one" ] || tool=$one; done
 echo "$tool"
-for one in "$root$home"/share/hadoop/common/hadoop-common-[0-9]*.jar "$root$home"/hadoop-common-[0-9]*.jar; do
+for one in "$root$common"/share/hadoop/common/hadoop-common-[0-9]*.jar "$root$common"/hadoop-common-[0-9]*.jar; do
   [ ! -e "$one" ] || echo "jar \${one##*/}"
 done
+[ ! -x "$root$daemon" ] || echo "script $daemon"
+cat "$root$directory/hadoop-env.sh" "$root$directory/$engine-env.sh" 2>/dev/null | sed -n 's/^[[:space:]]*\\(export[[:space:]]*\\)\\{0,1\\}\\([A-Z_]*\\(OPTS\\|CLASSPATH\\)\\)=.*/assigns \\2/p'
+[ -r "$root$directory/core-site.xml" ] || [ -x "$root$directory/" ] || echo "unread $directory"
 ${defineSiteFilter(wantedSettings)}
 [ -z "$directory" ] || hx_read "$root" "$root$directory/core-site.xml" "$root$directory/$engine-site.xml"
 [ ! -r "/proc/$pid/environ" ] || echo "environment read"
@@ -76,8 +87,11 @@ done
 exit 0
 `.trim();
 
-/** Hadoop's default for the one variable that site files often use without setting it. */
-const defaults = "<property><name>hadoop.tmp.dir</name><value>/tmp/hadoop-${user.name}</value></property>\n";
+/** The defaults that are paths and refer to other settings. */
+const defaults = `<property name="hadoop.tmp.dir" value="/tmp/hadoop-\${user.name}"/>
+<property name="dfs.namenode.name.dir" value="\${hadoop.tmp.dir}/dfs/name"/>
+<property name="dfs.datanode.data.dir" value="\${hadoop.tmp.dir}/dfs/data"/>
+`;
 
 function listVariables({ argv, account }: HostProcess, output: string): Variables {
   const toPair = ([, name = "", value = ""]: RegExpMatchArray): readonly [string, string] => [name, value];
@@ -91,7 +105,8 @@ function listVariables({ argv, account }: HostProcess, output: string): Variable
 
 /** Names the files that could not be read, because the settings in them are missing from what was discovered. */
 export function listUnreadFiles(engine: HadoopEngine, node: string, daemon: HadoopDaemon): readonly Sentence[] {
-  return [...new Set(daemon.configuration.unread)].map((file) => sentence(`${engine}/file-unread`, { node, file }));
+  const files = [...new Set(daemon.configuration.unread)];
+  return [...files.map((file) => sentence(`${engine}/file-unread`, { node, file })), ...daemon.problems];
 }
 
 /** The daemons of this host whose main class is one of these. */
@@ -102,28 +117,65 @@ export async function hadoopDaemons(
   mainClasses: readonly string[],
 ): Promise<readonly HadoopDaemon[]> {
   const processes = (await ask.processes()).filter(({ argv }) => argv.some((word) => mainClasses.includes(word)));
-  return Promise.all(
-    processes.map(async (process) => {
-      const property = (name: string): string =>
-        process.argv.findLast((word) => word.startsWith(`-D${name}=`))?.slice(name.length + 3) ?? "";
-      const { stdout } = await access.run(
-        {
-          argv: ["/bin/sh", "-c", configureScript, "sh", String(process.pid), property("hadoop.home.dir"), engine, ""],
-        },
-        { deadlineMs: 15_000, maxBytes: 4 << 20 },
-      );
-      const [configurationDirectory = "", tool = ""] = stdout.split("\n", 2);
-      const [logDirectory, logFile] = [property("hadoop.log.dir"), property("hadoop.log.file")];
-      return {
-        process,
-        configuration: parseConfiguration(defaults + stdout, listVariables(process, stdout)),
-        isHadoop2: /^jar hadoop-common-2\./m.test(stdout),
-        configurationDirectory,
-        tool,
-        logFile: logDirectory === "" || logFile === "" ? process.outputFile : `${logDirectory}/${logFile}`,
-      };
-    }),
+  return Promise.all(processes.map((process) => readDaemon(engine, access, process)));
+}
+
+async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: HostProcess): Promise<HadoopDaemon> {
+  const { pid, root = "", environment = {} } = process;
+  const property = (name: string): string => findSystemProperty(process, name) ?? "";
+  const common = property("hadoop.home.dir");
+  const home = (engine === "yarn" && property("yarn.home.dir")) || common;
+  const directory = resolvePath(
+    process,
+    (engine === "yarn" ? environment["YARN_CONF_DIR"] : undefined) ?? environment["HADOOP_CONF_DIR"] ?? "",
   );
+  const daemonScript = `${home}/sbin/${engine === "yarn" ? "yarn" : "hadoop"}-daemon.sh`;
+  const argv = [
+    "/bin/sh",
+    "-c",
+    configureScript,
+    "sh",
+    String(pid),
+    home,
+    engine,
+    root,
+    directory,
+    daemonScript,
+    common,
+  ] as const;
+  const isComplete = (output: string): boolean =>
+    !output.startsWith("\n") &&
+    !/^unread /m.test(output) &&
+    (!output.includes("${env.") || /^environment read$/m.test(output));
+  const { text, problems } = await readAsOwner(access, process, argv, isComplete);
+  const [configurationDirectory = "", tool = ""] = text.split("\n", 2);
+  const found = { configurationDirectory, tool, isHadoop2: /^jar hadoop-common-2\./m.test(text) };
+  const assigned = [...text.matchAll(/^assigns (\w+)$/gm)].map(([, name = ""]) => name);
+  const [logDirectory, logFile] = [property("hadoop.log.dir"), property("hadoop.log.file")];
+  return {
+    ...found,
+    process,
+    problems,
+    configuration: parseConfiguration(defaults + text, listVariables(process, text)),
+    control: findHadoopControl(process, { ...found, assigned, daemonScript: /^script (.+)$/m.exec(text)?.[1] ?? "" }),
+    logFile: mapToHost(
+      process,
+      logDirectory === "" || logFile === "" ? process.outputFile : `${logDirectory}/${logFile}`,
+    ),
+  };
+}
+
+/** The settings by which a daemon's host reaches its two ports. */
+export function mapPorts<L extends { readonly host: string; readonly port: number; readonly httpPort: number }>(
+  process: HostProcess,
+  listening: L,
+): L {
+  const { host, port, httpPort } = listening;
+  const [rpc, web] = [mapAddress(process, host, port), mapAddress(process, host, httpPort)];
+  if (httpPort === 0) return { ...listening, ...rpc };
+  // One host setting serves both ports, so published ports are used only if both are published there.
+  if (rpc.host === web.host) return { ...listening, ...rpc, httpPort: web.port };
+  return { ...listening, host: findContainer(process.service)?.address || host };
 }
 
 const ownScript = `

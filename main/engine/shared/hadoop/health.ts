@@ -3,6 +3,7 @@ import type { HealthRule } from "../../engine";
 import { unknownAmong, type ProcessMember } from "../member-process";
 import { ofEachMember, wherePartlyRead } from "../member-rule";
 import type { Reading } from "../../../probe/probe";
+import { markUnmonitoredRule } from "../unmonitored";
 import type { HadoopEngine } from "./messages";
 import type { Daemon } from "./standing";
 
@@ -51,7 +52,7 @@ export function whereNotFound<S>(
   missing: (snapshot: S) => readonly NotFound[],
   tellers: (snapshot: S) => readonly AnyDaemon[],
 ): HealthRule<S> {
-  return {
+  return markUnmonitoredRule({
     code: `${engine}/DaemonNotFound`,
     level: "unknown",
     find: (snapshot) =>
@@ -61,7 +62,7 @@ export function whereNotFound<S>(
         evidence: tellers(snapshot).map(({ answer }) => answer.evidence.id),
         cannotTell: sentence(`${engine}/not-found`, { service, name }),
       })),
-  };
+  });
 }
 
 /** Of daemons that serve: what else was asked of them and not answered. */
@@ -75,7 +76,16 @@ export function whereDaemonPartlyRead<S, D extends AnyDaemon>(
       .filter(({ standing: { kind } }) => kind === "active" || kind === "standby" || kind === "observer")
       .map((daemon) => ({
         member: daemon.member,
-        readings: [daemon.answer, daemon.liveness, ...asked(daemon).filter((one) => one !== null)],
+        readings: [daemon.answer, daemon.liveness, ...asked(daemon)].filter(
+          (one): one is Reading<unknown> => one !== null && !isLeftToActive(daemon, one),
+        ),
       })),
+  );
+}
+
+/** A standby ResourceManager before 3.3 redirects the request for its metrics, which is no fault. */
+function isLeftToActive({ standing }: AnyDaemon, reading: Reading<unknown>): boolean {
+  return (
+    standing.kind === "standby" && reading.kind === "not-there" && reading.reason.code === "yarn/only-active-tells"
   );
 }

@@ -1,6 +1,6 @@
 import type { EngineLogs, SettingFields } from "../../engine";
+import { controlLogSources } from "../control/logs";
 import { hostTimeBy } from "../log-time";
-import { controlOf } from "../service-control";
 
 interface Logging extends SettingFields {
   readonly logFile: { readonly kind: "text"; readonly default: string };
@@ -14,12 +14,9 @@ interface Logging extends SettingFields {
  * The time is the host's own, without a zone.
  */
 export const hadoopLogs: Pick<EngineLogs<Logging>, "sources" | "timeOf"> = {
-  sources: ({ settings }) => {
-    const control = controlOf(settings.control);
-    return [
-      ...(settings.logFile === "" ? [] : [{ kind: "file", path: settings.logFile } as const]),
-      ...(control?.kind === "systemd" ? [{ kind: "journal", unit: control.unit } as const] : []),
-    ];
-  },
+  sources: ({ settings }) => [
+    ...(settings.logFile === "" ? [] : [{ kind: "file", path: settings.logFile } as const]),
+    ...controlLogSources(settings.control),
+  ],
   timeOf: hostTimeBy(/^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})/),
 };

@@ -52,6 +52,13 @@ export const {
       ? null
       : sentence("yarn/does-not-run", { member });
   },
+  /** A ResourceManager without a state store can be restarted without losing an application. */
+  noApplications: (now, { member }: OfMember): Sentence | null => {
+    const answer = resourceManagerIn(now, member)?.answer;
+    if (answer?.kind !== "value") return sentence("yarn/not-read", { member });
+    const { running, waiting } = answer.value.applications;
+    return running + waiting === 0 ? null : sentence("yarn/applications-not-kept", { member });
+  },
   /** No container would end with the NodeManager. */
   idle: (now, { member }: OfMember): Sentence | null => {
     const daemon = daemonIn(now, member);

@@ -45,8 +45,10 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
 };
 
 /** What must be so right before a running daemon is stopped. */
-function safeTo({ kind, member }: AnyDaemon, active: string | null): readonly Condition[] {
+function safeTo(daemon: AnyDaemon, active: string | null): readonly Condition[] {
+  const { kind, member } = daemon;
   if (kind === "nodemanager") return [holds.idle(member)];
+  if (active === member && !keepsApplications(daemon)) return [holds.active(member), holds.noApplications(member)];
   return active === null ? [] : [holds.active(active)];
 }
 
@@ -73,7 +75,7 @@ function whyNotStopped(snapshot: YarnSnapshot, daemon: AnyDaemon): Sentence | nu
   if (active !== daemon) return checks.active(snapshot, active);
   if (heirsIn(snapshot).length > 0) return sentence("yarn/is-active", { member });
   // The only one there is finds its applications again, if they are kept.
-  return keepsApplications(active) ? null : sentence("yarn/applications-not-kept", { member });
+  return keepsApplications(active) ? null : checks.noApplications(snapshot, { member });
 }
 
 /** Without a store every application that runs would be ended. */

@@ -61,10 +61,20 @@ async function askOfGroups(ask: AskOne, request: KafkaRequest, kind: "all" | "cl
     .map(({ groupId }) => groupId);
   // A server without groups of the newer kind may not know the request.
   if (groups.length === 0) return { groups: [] };
-  // From 10 on offsets are told of topics by numbers that nothing else here knows.
-  if (request === "OffsetFetch")
-    return ask(request, { groups: groups.map((groupId) => ({ groupId, topics: null })) }, 9);
+  if (request === "OffsetFetch") return fetchOffsets(ask, groups);
   return ask(request, request === "DescribeGroups" ? { groups } : { groupIds: groups });
+}
+
+/** Before version 8 (Kafka 3.0) a request names one group and the list is dropped, so each group is then fetched separately. */
+async function fetchOffsets(ask: AskOne, groups: readonly unknown[]): Promise<Fields> {
+  // From version 10 on, topics are reported by IDs that nothing else here knows.
+  const all = await ask("OffsetFetch", { groups: groups.map((groupId) => ({ groupId, topics: null })) }, 9);
+  if ("groups" in all) return all;
+  const fetchOne = async (groupId: unknown): Promise<Fields> => ({
+    groupId,
+    ...(await ask("OffsetFetch", { groupId, topics: null }, 7)),
+  });
+  return { groups: await Promise.all(groups.map(fetchOne)) };
 }
 
 const nobody = -1;

@@ -4,7 +4,7 @@ import { WireError } from "../../wire-error";
 import { startCallTimer } from "../call-timer";
 import { withDeadline } from "../deadline";
 import { OutcomeUnknown, type PasswordSource } from "../service-login";
-import type { KafkaRequest } from "./codec";
+import type { Fields, KafkaRequest } from "./codec";
 import { askOfEvery } from "./lists";
 import { openLoggedIn } from "./login";
 import { openSession, type KafkaSession } from "./session";
@@ -62,7 +62,7 @@ export function createKafkaWire(passwords: PasswordSource): KafkaWire {
           ? askOfEvery(session, request, ofEvery, maxBytes).then((answer) => JSON.stringify(answer))
           : wanted !== undefined
             ? session.tell(request, body, wanted, maxBytes)
-            : session.ask(request, body, { maxBytes }).then((answer) => JSON.stringify(answer));
+            : askWithFallback(session, request, body, maxBytes).then((answer) => JSON.stringify(answer));
       return withDeadline(asked, leftMs, about, () => session.silence(deadlineMs)).catch((error: unknown) => {
         const wasSent = error instanceof WireError && error.kind !== "request-unknown";
         throw wasSent ? new OutcomeUnknown(error) : error;
@@ -77,6 +77,22 @@ export function createKafkaWire(passwords: PasswordSource): KafkaWire {
       sessions.clear();
     },
   };
+}
+
+/** Brokers before 2.8 lack `DescribeCluster`. `Metadata` for no topic has the same fields. */
+export async function askWithFallback(
+  session: KafkaSession,
+  request: KafkaRequest,
+  body: Fields,
+  maxBytes: number,
+): Promise<Fields> {
+  try {
+    return await session.ask(request, body, { maxBytes });
+  } catch (error) {
+    const isUnknown = error instanceof WireError && error.kind === "request-unknown";
+    if (!isUnknown || request !== "DescribeCluster" || body["endpointType"] !== 1) throw error;
+    return session.ask("Metadata", { topics: [], allowAutoTopicCreation: false }, { maxBytes });
+  }
 }
 
 interface LoginParts {

@@ -1,0 +1,98 @@
+import type { Detection, HealthRule } from "../../engine";
+import { isLoopback } from "../../shared/loopback";
+import { isProvenAway, isServing, servedKeyspaces, type CassandraSnapshot, type Node, type Spread } from "../snapshot";
+
+/** The node runs, but reports that the replicas of `system_auth` are unavailable. That says nothing about the password. */
+function lacksAuthReplicas({ local }: Node): boolean {
+  return (
+    local.kind !== "value" &&
+    /^Unable to perform auth(?:entication|orization)/.test(String(local.reason.facts["problem"]))
+  );
+}
+
+/** Every node that could be asked refuses the login because its replicas are down. */
+export function areLoginsUnavailable({ nodes }: CassandraSnapshot): boolean {
+  const asked = nodes.filter((node) => !isProvenAway(node) && node.standing.kind !== "unseen");
+  return asked.length > 0 && asked.every(lacksAuthReplicas);
+}
+
+/** The data centres in which a keyspace wants replicas and the ring has no node. */
+export function listUnknownDataCentres({ places }: CassandraSnapshot, { replication }: Spread): readonly string[] {
+  if (replication.kind !== "by-data-centre" || places.length === 0) return [];
+  return [...replication.copies].flatMap(([name, copies]) =>
+    copies > 0 && !places.some(({ told }) => told.dataCentre === name) ? [name] : [],
+  );
+}
+
+export const serviceRules: readonly HealthRule<CassandraSnapshot>[] = [
+  {
+    code: "cassandra/LoginsUnavailable",
+    level: "critical",
+    explains: ["cassandra/NodeNotRead"],
+    find: (snapshot) => {
+      if (!areLoginsUnavailable(snapshot)) return [];
+      const down = snapshot.nodes
+        .filter((node) => !lacksAuthReplicas(node))
+        .map(({ member }) => member)
+        .join(", ");
+      return [
+        {
+          subject: { kind: "cluster" },
+          facts: { down },
+          evidence: snapshot.nodes.map(({ local }) => local.evidence.id),
+        },
+      ];
+    },
+  },
+  {
+    code: "cassandra/DataCentreUnknown",
+    level: "degraded",
+    find: (snapshot) =>
+      servedKeyspaces(snapshot).flatMap((keyspace): readonly Detection[] => {
+        const unknown = listUnknownDataCentres(snapshot, keyspace);
+        if (unknown.length === 0) return [];
+        const known = [...new Set(snapshot.places.map(({ told }) => told.dataCentre))].sort().join(", ");
+        return [
+          {
+            subject: { kind: "object", object: keyspace.name, member: "" },
+            facts: { keyspace: keyspace.name, unknown: unknown.join(", "), known },
+            level: keyspace.replicas.every(({ length }) => length === 0) ? "critical" : "degraded",
+            evidence: snapshot.nodes.map(({ readings }) => readings.keyspaces.evidence.id),
+          },
+        ];
+      }),
+  },
+  {
+    code: "cassandra/AdvertisesLoopback",
+    level: "degraded",
+    find: ({ nodes }) =>
+      nodes.flatMap(({ member, node, local }): readonly Detection[] =>
+        local.kind === "value" && isLoopback(local.value.clientAddress) && nodes.some((other) => other.node !== node)
+          ? [
+              {
+                subject: { kind: "member", member },
+                facts: { member, address: local.value.clientAddress },
+                evidence: [local.evidence.id],
+              },
+            ]
+          : [],
+      ),
+  },
+  {
+    // Drivers take the list of nodes from whichever node they connect to.
+    code: "cassandra/StalePeer",
+    level: "watch",
+    find: ({ nodes, places }) => {
+      const known = new Set([...places.map(({ told }) => told.address), ...nodes.map(({ address }) => address)]);
+      return nodes.filter(isServing).flatMap(({ member, readings: { peers }, views }): readonly Detection[] => {
+        if (peers.kind !== "value" || places.length === 0) return [];
+        // A node that has just joined is not in every list yet.
+        const stale = peers.value.filter(({ address }) => !known.has(address) && views.get(address) !== "up");
+        const facts = { member, addresses: stale.map(({ address }) => address).join(", ") };
+        return stale.length === 0
+          ? []
+          : [{ subject: { kind: "member", member }, facts, evidence: [peers.evidence.id] }];
+      });
+    },
+  },
+];

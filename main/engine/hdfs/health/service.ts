@@ -1,0 +1,80 @@
+import { sentence } from "../../../../contract/sentence";
+import { addressIn } from "../../shared/hadoop/configuration";
+import { isLoopback } from "../../shared/loopback";
+import { createUnmonitoredRule } from "../../shared/unmonitored";
+import { dataNodesAway, findForeignClusterId, listServingDataNodes } from "../away";
+import { activeOf, dataNodeMember, fileSystemOf, replicationOf, type HdfsSnapshot } from "../snapshot";
+import { cluster, each, ofFileSystem, type Rule, ofDataNodes } from "./rules";
+
+/** Five times the default of dfs.namenode.checkpoint.txns, after which a checkpoint is due. */
+const maxUncheckpointedTransactions = 5_000_000;
+
+/** The transactions that a starting NameNode must replay, if they are far more than checkpoints normally leave. */
+export function findEditsBacklog(snapshot: HdfsSnapshot): number | null {
+  const count = fileSystemOf(snapshot)?.uncheckpointedTransactions ?? null;
+  return count !== null && count >= maxUncheckpointedTransactions ? count : null;
+}
+
+/** Whether clients can read and write, and whether the cluster's own maintenance runs. */
+export const serviceRules: readonly Rule[] = [
+  {
+    code: "hdfs/NoDataNode",
+    level: "critical",
+    find: (snapshot) => {
+      const active = activeOf(snapshot);
+      if (active === null || fileSystemOf(snapshot) === null) return [];
+      if (listServingDataNodes(snapshot).some(({ state }) => state === "In Service")) return [];
+      return [{ subject: cluster, facts: { member: active.member }, evidence: [active.answer.evidence.id] }];
+    },
+  },
+  {
+    // The NameNode counts the replicas of a stopped DataNode for ten minutes, and reports no missing block meanwhile.
+    code: "hdfs/BlocksUnavailable",
+    level: "critical",
+    find: (snapshot) => {
+      const [active, view, serving] = [activeOf(snapshot), fileSystemOf(snapshot), listServingDataNodes(snapshot)];
+      if (active === null || view === null || serving.length === 0) return [];
+      const away = dataNodesAway(snapshot).counted;
+      const { total, missing, unreported } = view.blocks;
+      const replication = replicationOf(snapshot);
+      if (total === 0 || missing + unreported > 0 || away.length < replication) return [];
+      const facts = { members: away.join(", "), replication };
+      const seen = { subject: cluster, facts, evidence: [active.answer.evidence.id] };
+      const isProven = serving.reduce((sum, { blocks }) => sum + (blocks ?? Infinity), 0) < total;
+      return [isProven ? seen : { ...seen, cannotTell: sentence("hdfs/replicas-not-recounted") }];
+    },
+  },
+  each("hdfs/DataNodeOfOtherCluster", "degraded", (daemon, snapshot) => {
+    const stored = daemon.kind === "datanode" ? findForeignClusterId(snapshot, daemon) : null;
+    return stored === null
+      ? null
+      : { of: "liveness", facts: { stored, clusterId: fileSystemOf(snapshot)?.clusterId ?? "" } };
+  }),
+  ofDataNodes("hdfs/AdvertisesLoopback", "degraded", ({ address, isDead }, _isGone, _active, { daemons }) =>
+    !isDead && isLoopback(addressIn(address, 0).host) && daemons.some(({ node }) => node !== daemons[0]?.node)
+      ? { address }
+      : null,
+  ),
+  each("hdfs/SecondaryStopped", "degraded", ({ kind, standing }) =>
+    kind === "secondarynamenode" && standing.kind === "stopped" ? { of: "liveness" } : null,
+  ),
+  ofFileSystem(
+    "hdfs/EditsPileUp",
+    "degraded",
+    ({ uncheckpointedTransactions: count, checkpointAt }, takenAt) =>
+      count === null || count < maxUncheckpointedTransactions
+        ? null
+        : { facts: { count, ageMs: takenAt - checkpointAt } },
+    ["hdfs/CheckpointOld"],
+  ),
+  createUnmonitoredRule((snapshot: HdfsSnapshot) => {
+    const listed = (fileSystemOf(snapshot)?.dataNodes ?? []).filter(({ isDead }) => !isDead);
+    const unmatched = listed.filter((one) => dataNodeMember(snapshot, one) === null);
+    // A DataNode that did not answer at discovery may be in the inventory under another name.
+    const unread = snapshot.dataNodes.filter(
+      ({ answer, site }) => answer.kind !== "value" && !listed.some(({ name }) => name === site.settings.name),
+    );
+    const evidence = snapshot.nameNodes.map(({ answer }) => answer.evidence.id);
+    return unmatched.length <= unread.length ? [] : unmatched.map(({ name, address }) => ({ name, address, evidence }));
+  }),
+];

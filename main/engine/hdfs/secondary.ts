@@ -1,0 +1,15 @@
+import { sentence } from "../../../contract/sentence";
+import { NotThere } from "../../probe/probe";
+import { parseBeans } from "../shared/hadoop/beans";
+
+/** The daemon that writes checkpoints in a cluster without a standby. Whether they arrive is judged at the NameNode. */
+export interface SecondaryView {
+  readonly version: string | null;
+}
+
+/** `{"name":"Hadoop:service=SecondaryNameNode,name=SecondaryNameNodeInfo","HostAndPort":"t1:8020","SoftwareVersion":"3.4.3", …}` */
+export function parseSecondary(text: string): SecondaryView {
+  const info = parseBeans("the SecondaryNameNode's metrics", text).bean("SecondaryNameNodeInfo");
+  if (info === null) throw new NotThere(sentence("hdfs/secondary-starting"));
+  return { version: info.textOrNull("SoftwareVersion") };
+}

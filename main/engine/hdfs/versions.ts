@@ -1,0 +1,14 @@
+import type { VersionSupport } from "../shared/versions";
+import { daemonIn, type HdfsSnapshot } from "./snapshot";
+
+export const hdfsVersions: VersionSupport<HdfsSnapshot> = {
+  products: { Hadoop: { reads: ["2.7", "3.4"], recovers: ["2.7", "3.4"] } },
+  reported: ({ daemons }) =>
+    daemons.flatMap(({ member, kind, answer }) =>
+      kind === "zkfc" || answer.kind !== "value" || answer.value.version === null
+        ? []
+        : [{ member, product: "Hadoop", version: answer.value.version, evidence: answer.evidence.id }],
+    ),
+  isVersionIndependent: (action, target, snapshot) =>
+    action === "hdfs/restart-daemon" && ["stopped", "hung"].includes(daemonIn(snapshot, target)?.standing.kind ?? ""),
+};

@@ -1,0 +1,23 @@
+import { isLoopback } from "../shared/loopback";
+import { answered, refuse } from "./answers";
+
+export const listenerSettings = ["listeners", "advertised.listeners"];
+
+/**
+ * Listeners that accept connections from other hosts but advertise a loopback address, from `DescribeConfigs` of the broker.
+ * A listener that is also bound to loopback is local on purpose.
+ */
+export function parseMisadvertised(text: string): readonly string[] {
+  const results = answered("the broker's listeners", text).objects("results");
+  results.forEach(refuse);
+  const configs = results.flatMap((result) => result.objects("configs"));
+  const list = (setting: string) =>
+    (configs.find((one) => one.text("name") === setting)?.textOrNull("value") ?? "").split(",").flatMap((entry) => {
+      const [, name = "", host] = /^\s*(\w+):\/\/(.*):\d+\s*$/.exec(entry) ?? [];
+      return host === undefined ? [] : [{ entry: entry.trim(), name: name.toUpperCase(), isLocal: isLoopback(host) }];
+    });
+  const local = new Set(list("listeners").flatMap(({ name, isLocal }) => (isLocal ? [name] : [])));
+  return list("advertised.listeners")
+    .filter(({ name, isLocal }) => isLocal && !local.has(name))
+    .map(({ entry }) => entry);
+}

@@ -1,0 +1,83 @@
+import { sentence } from "../../../contract/sentence";
+import { parseJsonObject } from "../../probe/parse/json";
+import { NotThere, type Probe, type Probes, type Reading, type Readings } from "../../probe/probe";
+import {
+  classifyZooKeeper,
+  createZooKeeperProbe,
+  zooKeeperDeadlineMs,
+  type ZooKeeperState,
+} from "../shared/zookeeper-status";
+import type { Served } from "./answers";
+import type { KafkaSite } from "./settings";
+
+/** One server of `zookeeper.connect`, as one broker's host sees it. */
+export interface ZooKeeperView {
+  readonly name: string;
+  readonly state: ZooKeeperState;
+  readonly answer: Reading<unknown>;
+  /** The broker ID in `/controller`. It is read only from the host of the broker that claims the role. */
+  readonly controller: Reading<unknown> | undefined;
+}
+
+/** `z1:2181,z2/kafka`: every path lies below the one that follows the servers. */
+function parseConnectString({ settings }: KafkaSite) {
+  const [, list = "", root = ""] = /^([^/]*)(.*?)\/?$/.exec(settings.usesZooKeeper ? settings.zooKeepers : "") ?? [];
+  const names = list
+    .split(",")
+    .map((name) => name.trim())
+    .filter((name) => name !== "");
+  const servers = names.map((name) => {
+    const [, host = name, port = "2181"] = /^\[?(.*?)\]?:(\d+)$/.exec(name) ?? [];
+    return { name, address: { host, port: Number(port) } };
+  });
+  return { servers, root };
+}
+
+export function createZooKeeperProbes(site: KafkaSite): Probes {
+  const { servers, root } = parseConnectString(site);
+  const claimsController = ({ served }: Readings<{ served: Probe<Served> }>): boolean =>
+    served.kind === "value" && served.value.leader === site.settings.nodeId;
+  return Object.fromEntries(
+    servers.flatMap(({ address }, at): readonly (readonly [string, Probe<unknown>])[] => [
+      [`zooKeeper${at}`, createZooKeeperProbe(address)],
+      [
+        `controller${at}`,
+        {
+          ask: { kind: "znode", service: "ZooKeeper", target: { kind: "tcp", ...address }, path: `${root}/controller` },
+          parse: parseController,
+          deadlineMs: zooKeeperDeadlineMs,
+          // Each read opens a session, which is a write in ZooKeeper.
+          everyMs: 5_000,
+          isNeeded: claimsController,
+        },
+      ],
+    ]),
+  );
+}
+
+/** `{"error":0,"data":"7b22…"}`, where the data are `{"version":2,"brokerid":1,"timestamp":"…"}`. */
+function parseController(text: string): number {
+  const what = "the controller in ZooKeeper";
+  const answer = parseJsonObject(what, text);
+  const error = answer.number("error");
+  if (error !== 0) throw new NotThere(sentence("kafka/controller-znode-unread", { error }));
+  return parseJsonObject(what, Buffer.from(answer.text("data"), "hex").toString("utf8")).count("brokerid");
+}
+
+export function listZooKeeperViews(site: KafkaSite, readings: Readings<Probes>): readonly ZooKeeperView[] {
+  return parseConnectString(site).servers.flatMap(({ name }, at) => {
+    const [answer, controller] = [readings[`zooKeeper${at}`], readings[`controller${at}`]];
+    return answer ? [{ name, state: classifyZooKeeper(answer), answer, controller }] : [];
+  });
+}
+
+/** `lost`: the ensemble is proven to have no quorum. `unreached`: no broker's host can connect to a serving server. Null otherwise. */
+export function findZooKeeperOutage(views: readonly ZooKeeperView[]): "lost" | "unreached" | null {
+  const known = views.filter(({ state }) => state !== "unknown");
+  if (known.length === 0 || known.some(({ state }) => state === "serving")) return null;
+  const countServers = (some: readonly ZooKeeperView[]): number => new Set(some.map(({ name }) => name)).size;
+  const out = known.filter(({ state }) => state === "out");
+  if (countServers(out) * 2 >= countServers(views)) return "lost";
+  if (countServers(known) < countServers(views)) return null;
+  return out.some(({ answer }) => answer.kind === "value") ? "lost" : "unreached";
+}

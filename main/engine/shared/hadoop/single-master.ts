@@ -1,0 +1,14 @@
+import type { HealthRule } from "../../engine";
+
+/** The message parameter that selects the wording for a cluster without high availability. */
+export const singleMaster = { topology: "single" } as const;
+
+/** Makes a rule's findings give the advice for one NameNode or ResourceManager if the cluster has no standby. */
+export function adviseForTopology<S>(rule: HealthRule<S>, isSingle: (snapshot: S) => boolean): HealthRule<S> {
+  const find = (snapshot: S) =>
+    rule
+      .find(snapshot)
+      .map((seen) => (isSingle(snapshot) ? { ...seen, facts: { ...seen.facts, ...singleMaster } } : seen));
+  // Only the parameters change, so the findings keep the rule's own kind.
+  return { ...rule, find } as HealthRule<S>;
+}

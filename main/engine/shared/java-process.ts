@@ -1,0 +1,46 @@
+import type { HostProcess } from "../engine";
+import { dialAddress, findContainer, hostPath } from "./control/container";
+
+/** The value of `-Dname=value`; the last one wins, as in the JVM. */
+export function findSystemProperty({ argv }: HostProcess, name: string): string | undefined {
+  return argv.findLast((word) => word.startsWith(`-D${name}=`))?.slice(name.length + 3);
+}
+
+/** The class path as it was given, so entries may be relative. */
+export function listClassPath({ argv, environment }: HostProcess): readonly string[] {
+  const at = argv.findIndex((word) => ["-cp", "-classpath", "--class-path"].includes(word));
+  return ((at < 0 ? environment?.["CLASSPATH"] : argv[at + 1]) ?? "").split(":").filter((path) => path !== "");
+}
+
+/** The absolute path, as the server sees it, of a path that may be relative to its working directory. */
+export function resolvePath({ workingDirectory }: HostProcess, path: string): string {
+  return path === "" || path.startsWith("/") || workingDirectory === ""
+    ? path
+    : `${workingDirectory.replace(/\/$/, "")}/${path}`;
+}
+
+/** Maps a server's comma-separated paths to its host's. Paths inside a container that are on no volume are left out. */
+export function mapToHost(process: HostProcess, paths: string): string {
+  return paths
+    .split(",")
+    .flatMap((path) => (path === "" ? [] : (hostPath(process.service, resolvePath(process, path)) ?? [])))
+    .join(",");
+}
+
+/** The address that the server's host dials. A name inside a container's own network means nothing on the host. */
+export function mapAddress(
+  { service }: HostProcess,
+  host: string,
+  port: number,
+): { readonly host: string; readonly port: number } {
+  const hasOwnNetwork = (findContainer(service)?.address ?? "") !== "";
+  return dialAddress(service, hasOwnNetwork ? "0.0.0.0" : host, port);
+}
+
+/** Removes variables from an environment. */
+export function omitVariables(
+  environment: Readonly<Record<string, string>>,
+  isOmitted: (name: string) => boolean,
+): Record<string, string> {
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => !isOmitted(name)));
+}

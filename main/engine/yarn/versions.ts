@@ -1,0 +1,14 @@
+import type { VersionSupport } from "../shared/versions";
+import { daemonIn, type YarnSnapshot } from "./snapshot";
+
+export const yarnVersions: VersionSupport<YarnSnapshot> = {
+  products: { Hadoop: { reads: ["2.7", "3.4"], recovers: ["2.7", "3.4"] } },
+  reported: ({ resourceManagers }) =>
+    resourceManagers.flatMap(({ member, info }) =>
+      info.kind !== "value" || info.value.version === null
+        ? []
+        : [{ member, product: "Hadoop", version: info.value.version, evidence: info.evidence.id }],
+    ),
+  isVersionIndependent: (action, target, snapshot) =>
+    action === "yarn/restart-daemon" && ["stopped", "hung"].includes(daemonIn(snapshot, target)?.standing.kind ?? ""),
+};

@@ -1,0 +1,53 @@
+import { untilSays, type ClusterRecipe } from "./cluster-recipe";
+import { home, layOut, version } from "./hadoop-host";
+
+/**
+ * Hadoop's own scripts are in no Maven artifact. This one takes `--config DIR --daemon start NAME` as theirs do: it passes the class
+ * path in the environment, skips hadoop-env.sh if that was already processed, and writes a PID file.
+ */
+const daemonScript = String.raw`#!/bin/bash
+[ "$1" != --config ] || { export HADOOP_CONF_DIR=$2; shift 2; }
+[ "$1" = --daemon ] || exec ${home}/bin/hdfs-foreground "$@"
+[ "$HADOOP_ENV_PROCESSED" ] || { export HADOOP_ENV_PROCESSED=true; . "$HADOOP_CONF_DIR/hadoop-env.sh"; }
+export CLASSPATH="${home}/lib/*:$HADOOP_CONF_DIR:${home}/pages"
+case $3 in namenode) class=namenode.NameNode;; secondarynamenode) class=namenode.SecondaryNameNode;; datanode) class=datanode.DataNode;; esac
+nohup java -Dproc_$3 -Xmx96m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:SharedArchiveFile=${home}/classes.jsa $HADOOP_OPTS \
+ -Dhadoop.home.dir=${home} -Dhadoop.log.dir=/var/log/hadoop -Dhadoop.log.file=hadoop-hdfs-$3-$HOSTNAME.log -Dhadoop.root.logger=INFO,RFA \
+ org.apache.hadoop.hdfs.server.$class >/var/log/hadoop/hadoop-hdfs-$3-$HOSTNAME.out 2>&1 </dev/null &
+echo $! >/tmp/hadoop-hdfs-$3.pid`;
+
+const files = {
+  "core-site": { "fs.default.name": "hdfs://hs1:9000" },
+  "hdfs-site": {
+    "dfs.replication": 1,
+    "dfs.namenode.name.dir": "/var/lib/hadoop/name",
+    "dfs.namenode.checkpoint.dir": "/var/lib/hadoop/checkpoint",
+    "dfs.datanode.data.dir": "/data/1/hdfs",
+    "dfs.heartbeat.interval": 1,
+  },
+};
+
+/** HDFS without high availability on one host: a NameNode, a SecondaryNameNode and a DataNode, started from a login session. */
+export const hdfsByHand: ClusterRecipe = {
+  name: "hdfs-by-hand",
+  layers: [{ name: "hadoop", version }],
+  hosts: [{ name: "hs1", lastNumber: 76, memoryMb: 1280, disks: ["/var/lib/hadoop", "/data/1"] }],
+  prepare: () => `${layOut("hdfs", files)}
+mv ${home}/bin/hdfs ${home}/bin/hdfs-foreground
+cat > ${home}/bin/hdfs <<'END'
+${daemonScript}
+END
+chmod 755 ${home}/bin/hdfs
+echo 'export HADOOP_OPTS="$HADOOP_OPTS -Dfrom.env.file=yes"' > /etc/hadoop/conf/hadoop-env.sh
+mkdir -p /data/1/hdfs ${home}/pages/webapps/secondary
+cp -r ${home}/name /var/lib/hadoop/
+chown -R hdfs: /var/lib/hadoop /data/1/hdfs /var/log/hadoop`,
+  bringUp: async (runOn) => {
+    const start =
+      "for name in namenode datanode secondarynamenode; do hdfs --config /etc/hadoop/conf --daemon start $name; done";
+    await runOn("hs1", `systemd-run -q --scope runuser -l hdfs -c '${start}'`);
+    const ask =
+      "curl -s -m 3 'hs1:9870/jmx?qry=Hadoop:*' 'hs1:9868/jmx?qry=Hadoop:*' 'hs1:9864/jmx?qry=Hadoop:*' | grep -E 'LiveDataNodes|name=(Secondary|DataNodeInfo)'";
+    await untilSays(runOn, "hs1", ask, /NumLiveDataNodes" : 1[^]*SecondaryNameNodeInfo[^]*DataNodeInfo/, 300_000);
+  },
+};
