@@ -32,7 +32,7 @@ test("a cluster is added from one host", async () => {
   await page.getByRole("button", { name: "Add a cluster" }).click();
   await page.getByLabel("One host of the cluster").fill("keel-1");
   await page.getByRole("button", { name: "Find the cluster" }).click();
-  await expect(page.getByText("keel-1, keel-2, keel-3")).toBeVisible();
+  await expect(page.getByText("Found: PostgreSQL with keel-1, keel-2, keel-3")).toBeVisible();
   await page.getByLabel("Name", { exact: true }).fill("demo");
   await picture(page, "2-found");
   await page.getByRole("button", { name: "Keep", exact: true }).click();

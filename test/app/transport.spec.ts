@@ -21,7 +21,7 @@ test("a cluster is added over the transport chosen by hand, which is kept with e
   await page.getByLabel("Reached by").selectOption({ label: "The system's ssh" });
   await expect(page.getByText("The OpenSSH client of this desktop")).toBeVisible();
   await page.getByRole("button", { name: "Find the cluster" }).click();
-  await expect(page.getByText("keel-1, keel-2, keel-3")).toBeVisible();
+  await expect(page.getByText("Found: PostgreSQL with keel-1, keel-2, keel-3")).toBeVisible();
   await page.getByLabel("Name", { exact: true }).fill("demo");
   await picture(page, "13-transport-chosen");
   await page.getByRole("button", { name: "Keep", exact: true }).click();
