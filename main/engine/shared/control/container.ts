@@ -54,6 +54,13 @@ export function dialAddress(
   return { host: container.address !== "" && isLocal ? container.address : host, port };
 }
 
+const noRuntimeScript = 'echo "$1 must run in a container that Docker and Podman do not list." >&2; exit 1';
+
+/** True for the command that `toolCommand` gives if it has no runtime to run the tool with. */
+export function lacksRuntime({ argv }: Command): boolean {
+  return argv.includes(noRuntimeScript);
+}
+
 /**
  * Builds the command that runs one of the server's tools as the server's account, with paths as the server sees them.
  * For a stopped container the tool runs in a temporary container with the same image, volumes and network.
@@ -68,16 +75,7 @@ export function toolCommand(
   if (container === null) return { argv, runAs: account };
   const { name, user, image, mounts, networkMode, isRemovedOnStop, unit } = container;
   // Without a known runtime the command fails and says why; it must never run on the host instead.
-  if (container.runtime === "other")
-    return {
-      argv: [
-        "/bin/sh",
-        "-c",
-        'echo "$1 must run in a container that Docker and Podman do not list." >&2; exit 1',
-        "sh",
-        argv[0],
-      ],
-    };
+  if (container.runtime === "other") return { argv: ["/bin/sh", "-c", noRuntimeScript, "sh", argv[0]] };
   if (state === "running") return runtimeCommand(container, "exec", "-i", "-u", user, name, ...argv);
   const volumes =
     isRemovedOnStop || unit !== undefined

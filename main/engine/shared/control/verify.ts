@@ -5,6 +5,7 @@ import type { Command, Limits, NodeAccess, Output } from "../../../ssh/access";
 import type { Effect } from "../../engine";
 import { chooseAccount, startCommand } from "../service";
 import { controlOf, type Container, type ServiceControl, type Unit } from "../service-control";
+import { lacksRuntime } from "./container";
 import { describeMissingRights, findForbidden, hasSucceeded, runElevated, runIfAllowed } from "./host-access";
 import { inspectCommand, parseInspection } from "./inspect-container";
 import { launchCheckCommand, startArguments, type Launched } from "./launch-commands";
@@ -62,6 +63,7 @@ export async function verifyEffects(access: NodeAccess, effects: readonly Effect
       : [],
   );
   if (ruledOut.length > 0) return ruledOut;
+  if (runs.some(({ command }) => lacksRuntime(command))) return [sentence("control/tool-needs-runtime", { node })];
 
   const starts = known
     .filter(({ intent }) => intent.needsStart)
@@ -77,15 +79,39 @@ export async function verifyEffects(access: NodeAccess, effects: readonly Effect
     return [describeMissingRights(access, [...forbidden, ...(await findForbidden(access, checks))])];
   }
 
+  const tools = runs.filter(({ controls }) => controls === undefined).map(({ command }) => command.argv[0]);
+  const checks = [
+    () => verifyTools(access, tools),
+    ...known.map(
+      ({ control, intent }) =>
+        () =>
+          verifyControl(access, control, intent),
+    ),
+  ];
   const objections: Sentence[] = [];
-  for (const { control, intent } of known)
+  for (const check of checks)
     try {
-      objections.push(...(await verifyControl(access, control, intent)));
+      objections.push(...(await check()));
     } catch (error) {
       if (!(error instanceof Unverified)) throw error;
       objections.push(error.objection);
     }
   return objections;
+}
+
+/** A tool that is missing would otherwise show only after the server was stopped for it. */
+async function verifyTools(access: NodeAccess, programs: readonly string[]): Promise<readonly Sentence[]> {
+  const paths = [...new Set(programs)].filter((program) => program.startsWith("/") && program !== "/bin/sh");
+  return (await listAbsent(access, paths)).map((program) =>
+    sentence("control/tool-missing", { node: access.node, program }),
+  );
+}
+
+async function listAbsent(access: NodeAccess, paths: readonly string[]): Promise<readonly string[]> {
+  if (paths.length === 0) return [];
+  const script = `${absentFunction}\nfor path; do absent "$path" && echo "$path"; done; exit 0`;
+  const text = readAnswer(access, await query(access, { argv: ["/bin/sh", "-c", script, "sh", ...paths] }));
+  return text.split("\n").filter((line) => line !== "");
 }
 
 function listPrivilegedChecks(control: ServiceControl, { account, pid, needsStart }: Intent): readonly Command[] {
@@ -153,12 +179,8 @@ async function findMissing(
   part: "program" | "file",
   paths: readonly string[],
 ): Promise<readonly Sentence[]> {
-  if (!needsStart || paths.length === 0) return [];
-  const script = `${absentFunction}\nfor path; do absent "$path" && echo "${part} $path"; done; exit 0`;
-  return listMissingParts(
-    readAnswer(access, await query(access, { argv: ["/bin/sh", "-c", script, "sh", ...paths] })),
-    node,
-  );
+  const absent = needsStart ? await listAbsent(access, paths) : [];
+  return absent.map((name) => sentence(`control/start-needs.${part}`, { node, name }));
 }
 
 async function verifyContainer(access: NodeAccess, container: Container, intent: Intent): Promise<readonly Sentence[]> {

@@ -1,0 +1,26 @@
+// Steps that the installation scenarios of etcd and ZooKeeper share.
+import { say } from "../../../contract/say";
+import { catalogues } from "../../../main/core/catalogue";
+import { verdict, type Console } from "../console";
+
+/** The lab's hosts share one machine, so only the engine's own findings count, and not those about its speed. */
+export function untilHealthy(app: Console) {
+  return app.until((now) => verdict(now).every((line) => /linux\/|Slow|Latency|LeaderChanges/.test(line)), 120_000);
+}
+
+export function untilStopped(app: Console, code: string) {
+  return app.until(({ findings }) => findings.some((finding) => finding.code === code));
+}
+
+export async function findLeader(app: Console): Promise<string> {
+  const leads = ({ role }) => role.state === "known" && /leader$/.test(role.value);
+  const { members } = await app.until((now) => now.members.some(leads));
+  return members.filter(leads)[0].member;
+}
+
+/** Returns the English text of the objections to a plan, and throws if the plan is offered. */
+export async function refusal(app: Console, action: string, target: string): Promise<string> {
+  const answer = await app.plan(action, target);
+  if (answer.state !== "refused") throw new Error(`${action} on ${target} was not refused`);
+  return answer.objections.map((objection) => say(catalogues.en, "en", objection)).join("\n");
+}
