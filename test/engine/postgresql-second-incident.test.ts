@@ -8,7 +8,7 @@ import { failover, failoverOnAttestation } from "../../main/engine/postgresql/re
 import { fencePrimary } from "../../main/engine/postgresql/recovery/fence-primary";
 import { postgresqlJudges } from "../../main/engine/postgresql/recovery/judges";
 import { lostPrimary } from "../../main/engine/postgresql/recovery/lost-primary";
-import { rebuild } from "../../main/engine/postgresql/recovery/rewind";
+import { rebuild, rewind } from "../../main/engine/postgresql/recovery/rewind";
 import { switchover } from "../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../main/engine/postgresql/settings";
 import { snapshotServers } from "../../main/engine/postgresql/snapshot";
@@ -92,6 +92,16 @@ describe("a failover after pg-3 missed the one from pg-1 to pg-2", () => {
   });
 });
 
+it("takes an unreachable server that the standbys follow for the last primary, not a stopped one on their timeline", () => {
+  const cutOff = load("primary-host-gone");
+  const stopped = cutOff.map((one) =>
+    one.site.member === "p3" ? { ...one, readings: find(killed, "pg-1").readings } : one,
+  );
+  const members = ["p2", "p3"].reduce((all, name) => change(all, name, { walTimeline: 1 }), stopped as Members);
+  expect(lostPrimary(snapshotServers(members))?.member).toBe("p1");
+  expect(lostPrimary(snapshotServers(change(members, "p3", { walTimeline: 2 })))?.member).toBe("p3");
+});
+
 describe("standby names and synchronous commits", () => {
   function rename(members: Members, name: string, to: string): Members {
     const primaryConnection = readState(members, name).primaryConnection!.replace(name, to);
@@ -145,6 +155,12 @@ describe("the choice of a successor", () => {
       expect(listTargets(failover, members)).toEqual(["pg-3", "pg-2"]);
       expect(["pg-3", "pg-2"].map((target) => plan(failover, members, target).risk)).toEqual([undefined, "R3"]);
     }
+  });
+
+  it("does not wait for a paused standby to stream from the new primary", () => {
+    const { goal, warnings } = plan(failover, paused, "pg-3");
+    expect(listCodes(goal)).not.toContain("holds.streams");
+    expect(listCodes(warnings)).toContain("warning.paused-follower");
   });
 
   it("refuses a standby that paused for a lower limit, and passes over it even if it has more WAL", () => {
@@ -204,9 +220,8 @@ it("takes a receiver as proof of a running primary only while its last message i
 describe("servers that answer while nothing moves", () => {
   const twoPolls = (before: Members, now: Members): Members =>
     now.map((one) => ({ ...one, previous: find(before, one.site.member).readings }));
-  const { activity, writeBytes } = readState(healthy, "pg-1");
-  const waiting = (flushBytes: number) =>
-    change(healthy, "pg-1", { state: { flushBytes, activity: { ...activity, diskWaitCount: 2 } } });
+  const { writeBytes } = readState(healthy, "pg-1");
+  const waiting = (flushBytes: number) => change(healthy, "pg-1", { state: { flushBytes, diskWaitCount: 2 } });
 
   it("reports sessions that wait for the disk only if the WAL stands still", () => {
     expect(detect("postgresql/WritesStalled", twoPolls(waiting(1), waiting(1)))).toEqual([
@@ -256,4 +271,25 @@ it("keeps a follower's password on its host, and fetches the old primary's only 
     effect.kind === "run" && effect.secretInput ? [[node, effect.secretInput.node]] : [],
   );
   expect(fetched).toEqual([["pg-1", "pg-2"]]);
+});
+
+it("refuses a rewind or a rebuild that is certain to fail", () => {
+  const stopped = load("standby-stopped");
+  const [name = ""] = listTargets(rewind, stopped);
+  expect(name).toMatch(/^pg-\d$/);
+  expect(listTargets(rewind, change(stopped, "pg-1", { state: { logsHints: false } }))).toEqual([
+    `${name} rewind-needs-hints`,
+  ]);
+  const localOnly = change(stopped, "pg-1", { isLocalOnlyUser: true });
+  expect(listTargets(rewind, localOnly)).toEqual([`${name} rewind-cannot-log-in`]);
+  expect(listTargets(rewind, change(localOnly, "pg-1", { rewindRoles: ["replicator"] }))).toEqual([name]);
+  const partial = change(stopped, name, { missingPrograms: ["pg_basebackup"] });
+  expect([listTargets(rewind, partial), listTargets(rebuild, partial)]).toEqual([[name], [`${name} program-missing`]]);
+});
+
+it("finds the lost primary in a primary_conninfo that lists every host", () => {
+  const settings = killed.map(({ site }) => site.settings).reverse();
+  const primaryConnection = `host=${settings.map(({ host }) => host).join()} port=${settings.map(({ port }) => port).join()} user=r`;
+  const members = ["pg-2", "pg-3"].reduce((all, name) => change(all, name, { state: { primaryConnection } }), killed);
+  expect(lostPrimary(snapshotServers(members))?.member).toBe("pg-1");
 });

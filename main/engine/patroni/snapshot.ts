@@ -3,6 +3,7 @@ import { sentence } from "../../../contract/sentence";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import { notServing, type NotServing } from "../shared/member-process";
+import { countStalledWrites } from "../shared/postgresql-server/stalls";
 import { blocksSince, type Blocks } from "../shared/postgresql-server/blocks";
 import type { Archiving, PreparedTransaction } from "../shared/postgresql-server/probes";
 import { growthOfSlots, type SlotKeeper } from "../shared/postgresql-server/slots";
@@ -46,6 +47,7 @@ export interface PatroniMember extends SlotKeeper {
   /** Since the reading before the member has not seen its store. */
   readonly storeStoodStill: boolean;
   readonly blocks: Blocks | null;
+  readonly stalledWriteCount: number;
   readonly keepsRestarting: boolean;
 }
 
@@ -75,6 +77,7 @@ export function snapshotMembers(all: readonly Readings[]): PatroniSnapshot {
       listed: view?.members.find(({ name }) => name === site.settings.name) ?? null,
       storeStoodStill: previous === undefined || isSameSight(previous.status, readings.status),
       blocks: previous === undefined ? null : blocksSince(previous.server, readings.server),
+      stalledWriteCount: countStalledWrites(previous?.server, readings.server),
       slotGrowth: previous === undefined ? new Map() : growthOfSlots(previous.slotsEachMinute, readings.slots),
       keepsRestarting: keepsRestarting(previous?.liveness, readings.liveness),
     })),

@@ -89,6 +89,7 @@ function buildSettings(
     binDirectory,
     account: container === null ? account : "root",
     control: service === undefined || service.kind === "plain" ? byHand : controlText(service),
+    environment: service?.kind === "plain" ? formatEnvironment(process?.environment ?? {}) : "",
     logFile,
     user: "postgres",
     database: "postgres",
@@ -96,6 +97,14 @@ function buildSettings(
     fileAccount,
     ...givenTls(ask),
   };
+}
+
+/** The variables that decide whether the server finds its libraries and its archive tools, and in which locale it starts. */
+function formatEnvironment(environment: Readonly<Record<string, string>>): string {
+  return Object.entries(environment)
+    .map(([name, value]) => `${name}=${value}`)
+    .filter((pair) => /^(PATH|LD_LIBRARY_PATH|LANG|LC_ALL|TZ|PGPASSFILE)=\S+$/.test(pair))
+    .join(" ");
 }
 
 function inspectServer(

@@ -8,10 +8,18 @@ import { askedBy, serverProbes, type ServerProbes } from "../shared/postgresql-s
 import { workColumns, workIn, type Work } from "../shared/postgresql-server/work";
 import { controlOf } from "../shared/service-control";
 import { parseConnection, selectHasSecrets, selectWithoutSecrets } from "./conninfo";
-import { parseNames, rewindRolesStatement, unloggedStatement } from "./recovery-probes";
+import {
+  buildMissingProgramsScript,
+  localOnlyStatement,
+  parseLocalOnly,
+  parseMissingPrograms,
+  parseNames,
+  rewindRolesStatement,
+  unloggedStatement,
+} from "./recovery-probes";
 import { buildStoredSettingsScript, parseStoredSettings, type StoredSettings } from "./stored-settings";
 import { buildWalTimelineScript, parseWalTimeline } from "./wal-timeline";
-import { findHostDirectory, findHostPath } from "./tools";
+import { findHostDirectory, findHostPath, isInContainer } from "./tools";
 import { managersProbe } from "./other-managers";
 import { inCommonForm, loginOf, type PostgresqlSite } from "./settings";
 import {
@@ -31,8 +39,6 @@ export interface Activity {
   readonly lockWaitCount: number;
   /** Commits that have waited for a synchronous standby for three seconds: shorter ones are the price of every commit. */
   readonly commitWaitCount: number;
-  /** Statements older than three seconds that wait to write WAL or to extend a table; null in recordings that predate it. */
-  readonly diskWaitCount: number | null;
   readonly idleInTransactionCount: number;
   readonly oldestIdleInTransactionMs: number | null;
   /** Age of the transaction of a client that was begun first; null where none is open. */
@@ -49,8 +55,6 @@ export interface ServerState extends Work {
   readonly timeline: number | null;
   /** On a primary where it writes; null on a standby. */
   readonly writeBytes: number | null;
-  /** How far a primary's WAL is on disk. */
-  readonly flushBytes: number | null;
   readonly receiveBytes: number | null;
   readonly replayBytes: number | null;
   readonly receiver: { readonly status: string; readonly senderHost: string; readonly senderPort: number } | null;
@@ -75,6 +79,8 @@ export interface ServerState extends Work {
   readonly primarySlotName: string;
   /** It can take WAL from an archive (restore_command, from 12 on). */
   readonly hasArchive: boolean;
+  /** Checksums or wal_log_hints are on, one of which pg_rewind needs; null in recordings that predate it. */
+  readonly logsHints: boolean | null;
 }
 
 /** A standby needs each of these at least as high as its primary. */
@@ -100,7 +106,6 @@ const stateStatement = `SELECT pg_is_in_recovery() AS in_recovery,
  CASE WHEN NOT pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0') END AS write_bytes,
  CASE WHEN pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_last_wal_receive_lsn(), '0/0') END AS receive_bytes,
  CASE WHEN pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_last_wal_replay_lsn(), '0/0') END AS replay_bytes,
- CASE WHEN NOT pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_current_wal_flush_lsn(), '0/0') END AS flush_bytes,
  r.status AS receiver_status, to_jsonb(r) ->> 'sender_host' AS sender_host, to_jsonb(r) ->> 'sender_port' AS sender_port,
  round(extract(epoch FROM clock_timestamp() - r.last_msg_receipt_time) * 1000) AS receiver_silent_ms,
  ${limitNames
@@ -108,11 +113,12 @@ const stateStatement = `SELECT pg_is_in_recovery() AS in_recovery,
    .map((name) => `current_setting('${name}') AS ${name}`)
    .join(", ")},
  round(extract(epoch FROM pg_postmaster_start_time()) * 1000) AS started_at,
- a.connections, current_setting('max_connections') AS max_connections, a.lock_waits, a.commit_waits, a.disk_waits,
+ a.connections, current_setting('max_connections') AS max_connections, a.lock_waits, a.commit_waits,
  a.idle_in_transaction, a.idle_in_transaction_ms, a.longest_transaction_ms,
  d.hit_blocks, d.read_blocks,
  ${workColumns},
  coalesce((SELECT setting <> '' FROM pg_settings WHERE name = 'restore_command'), false) AS has_archive,
+ 'on' IN (current_setting('data_checksums'), current_setting('wal_log_hints')) AS logs_hints,
  current_setting('synchronous_standby_names') AS synchronous_standby_names,
  (SELECT setting IN ('off', 'local') AND source IN ('configuration file', 'command line') FROM pg_settings
   WHERE name = 'synchronous_commit') AS commits_alone,
@@ -122,8 +128,6 @@ FROM (SELECT sum(blks_hit) AS hit_blocks, sum(blks_read) AS read_blocks FROM pg_
 LEFT JOIN (SELECT count(*) FILTER (WHERE backend_type = 'client backend') AS connections,
   count(*) FILTER (WHERE wait_event_type = 'Lock') AS lock_waits,
   count(*) FILTER (WHERE wait_event = 'SyncRep' AND clock_timestamp() - query_start > interval '3 s') AS commit_waits,
-  count(*) FILTER (WHERE backend_type = 'client backend' AND wait_event ~* '^(WAL(Write|Sync|Init|Insert|BufMapping)|DataFileExtend)'
-   AND clock_timestamp() - query_start > interval '3 s') AS disk_waits,
   count(*) FILTER (WHERE state LIKE 'idle in transaction%') AS idle_in_transaction,
   round(extract(epoch FROM max(clock_timestamp() - xact_start)
    FILTER (WHERE backend_type = 'client backend' AND pid <> pg_backend_pid())) * 1000) AS longest_transaction_ms,
@@ -152,7 +156,6 @@ export function parseState(text: string): ServerState {
     writeBytes: row.numberOrNull("write_bytes"),
     receiveBytes: row.numberOrNull("receive_bytes"),
     replayBytes: row.numberOrNull("replay_bytes"),
-    flushBytes: readOptional(row, "flush_bytes"),
     receiver: receiverOf(row),
     receiverSilentMs: readOptional(row, "receiver_silent_ms"),
     limits: Object.fromEntries(limitNames.filter((name) => row.has(name)).map((name) => [name, row.number(name)])),
@@ -168,6 +171,7 @@ export function parseState(text: string): ServerState {
     primaryConnection: row.textOrNull("primary_connection"),
     primaryConnectionHasPassword: row.textOrNull("has_password") === "t",
     primarySlotName: row.text("primary_slot_name"),
+    logsHints: row.has("logs_hints") ? row.flag("logs_hints") : null,
     hasArchive: row.has("has_archive") && row.flag("has_archive"),
   };
 }
@@ -184,7 +188,6 @@ function activityOf(row: Row): Activity | null {
     connectionCount,
     lockWaitCount: row.number("lock_waits"),
     commitWaitCount: row.number("commit_waits"),
-    diskWaitCount: readOptional(row, "disk_waits"),
     idleInTransactionCount: row.number("idle_in_transaction"),
     oldestIdleInTransactionMs: row.numberOrNull("idle_in_transaction_ms"),
     longestTransactionMs: row.numberOrNull("longest_transaction_ms"),
@@ -309,6 +312,8 @@ export interface PostgresqlProbes extends ServerProbes, Readonly<Record<string, 
   readonly storedSettings: Probe<StoredSettings>;
   /** Roles that pg_rewind can log in as. */
   readonly rewindRoles: Probe<readonly string[]>;
+  readonly isLocalOnlyUser: Probe<boolean>;
+  readonly missingPrograms: Probe<readonly string[]>;
   /** Databases that have unlogged tables. */
   readonly unlogged: Probe<readonly string[]>;
   /** Tools that may promote a server by themselves. */
@@ -365,6 +370,12 @@ export function postgresqlProbes(asKept: PostgresqlSite): PostgresqlProbes {
       isNeeded: ({ state }) => state?.kind !== "value",
     },
     rewindRoles: { ...sql(rewindRolesStatement, parseNames), asked: "for-recoveries" },
+    isLocalOnlyUser: { ...sql(localOnlyStatement, parseLocalOnly), asked: "for-recoveries" },
+    missingPrograms: {
+      ask: read(buildMissingProgramsScript(isInContainer(site) ? null : site.settings.binDirectory)),
+      parse: parseMissingPrograms,
+      asked: "for-recoveries",
+    },
     unlogged: { ...sql(unloggedStatement, parseNames), asked: "for-recoveries" },
     managers: managersProbe,
   };

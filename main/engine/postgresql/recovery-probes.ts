@@ -1,4 +1,7 @@
+import { sentence } from "../../../contract/sentence";
 import { parseRows } from "../../probe/parse/rows";
+import { NotThere, ParseError } from "../../probe/probe";
+import { quote } from "../../ssh/quote";
 
 /** The functions that pg_rewind calls on the source server. */
 export const rewindFunctions = [
@@ -23,4 +26,30 @@ export const unloggedStatement = String.raw`SELECT datname AS name FROM pg_datab
 /** `[{"name":"orders"}]` */
 export function parseNames(text: string): readonly string[] {
   return parseRows("a list of names", text).map((row) => row.text("name"));
+}
+
+/** True if no other host can log in as this user: it has no password, and every network rule of pg_hba.conf needs one. Superusers only. */
+export const localOnlyStatement = `SELECT rolpassword IS NULL AND NOT EXISTS (SELECT FROM pg_hba_file_rules WHERE type <> 'local'
+ AND auth_method NOT IN ('md5', 'scram-sha-256', 'password', 'reject') AND address NOT IN ('127.0.0.1', '::1', 'localhost')) AS local_only
+FROM pg_authid WHERE rolname = current_user`;
+
+export function parseLocalOnly(text: string): boolean {
+  const [row] = parseRows("whether the user has a password", text);
+  if (row === undefined) throw new ParseError("whether the user has a password", text);
+  return row.flag("local_only");
+}
+
+/** Builtins only. A container's programs cannot be seen while it is stopped, so its directory is null. */
+export function buildMissingProgramsScript(binDirectory: string | null): string {
+  if (binDirectory === null) return "echo container";
+  return `d=${quote([binDirectory])}
+if [ -x "$d" ]; then for name in pg_rewind pg_basebackup; do [ -e "$d/$name" ] || echo "missing $name"; done; echo end; else echo closed; fi`;
+}
+
+/** `missing pg_rewind`, then `end`. */
+export function parseMissingPrograms(text: string): readonly string[] {
+  const lines = text.trim().split("\n");
+  if (lines[0] === "container" || lines[0] === "closed") throw new NotThere(sentence("postgresql/programs-not-seen"));
+  if (lines.at(-1) !== "end") throw new ParseError("the installed programs", text);
+  return lines.slice(0, -1).map((line) => line.replace("missing ", ""));
 }

@@ -29,6 +29,8 @@ export const postgresqlSettings = {
   account: { kind: "text", default: "postgres" },
   /** What starts and stops it, such as `systemd:postgresql@15-main.service`; `pg_ctl` where nobody keeps it. */
   control: { kind: "text", default: byHand },
+  /** `NAME=value` pairs, separated by spaces, with which pg_ctl starts it. */
+  environment: { kind: "text", default: "" },
   /** Where its output goes when pg_ctl starts it. */
   logFile: { kind: "text", default: "" },
   user: { kind: "text", default: "postgres" },

@@ -2,6 +2,7 @@ import type { Reachability } from "../../../contract/health";
 import { sentence, type Sentence } from "../../../contract/sentence";
 import type { MemberReadings } from "../engine";
 import type { Reading } from "../../probe/probe";
+import { countStalledWrites } from "../shared/postgresql-server/stalls";
 import { blocksSince, type Blocks } from "../shared/postgresql-server/blocks";
 import type { Keeper } from "../shared/keeper";
 import { notServing, type NotServing } from "../shared/member-process";
@@ -40,6 +41,8 @@ export interface Server extends SlotKeeper, Place {
   readonly walTimeline: Reading<number>;
   readonly storedSettings: Reading<StoredSettings>;
   readonly rewindRoles: Reading<readonly string[]>;
+  readonly isLocalOnlyUser: Reading<boolean>;
+  readonly missingPrograms: Reading<readonly string[]>;
   readonly unlogged: Reading<readonly string[]>;
   /** What the server reports now, or else what it reported last; null if it has not answered since Evenkeel started. */
   readonly lastState: ServerState | null;
@@ -51,6 +54,7 @@ export interface Server extends SlotKeeper, Place {
   /** WAL written (primary) or received (standby) since the cycle before; null until there are two readings. */
   readonly walBytesPerSecond: number | null;
   readonly blocks: Blocks | null;
+  readonly stalledWriteCount: number;
   readonly keepsRestarting: boolean;
   /** What it had received by the look before is not replayed yet. */
   readonly replayStoodStill: boolean;
@@ -158,6 +162,7 @@ function serverOf(
     receivers,
     walBytesPerSecond: previous === undefined ? null : walRate(previous.state, readings.state),
     blocks: previous === undefined ? null : blocksSince(previous.state, readings.state),
+    stalledWriteCount: countStalledWrites(previous?.state, readings.state),
     slotGrowth: previous === undefined ? new Map() : growthOfSlots(previous.slotsEachMinute, readings.slots),
     keepsRestarting: keepsRestarting(previous?.liveness, readings.liveness),
     hungCommits: previous === undefined ? null : hungCommits(previous.state, readings.state),
@@ -342,7 +347,21 @@ function findAt<P extends Place>(places: readonly P[], { host, port }: Address):
 /** The member a standby's connection string points at, or null when it names none that is known. Nobody receives from itself. */
 export function upstreamOf(state: ServerState, servers: readonly Server[]): Server | null {
   const others = servers.filter((server) => server.state.kind !== "value" || server.state.value !== state);
-  return findAt(others, upstreamAddress(state));
+  const listed = listUpstreamAddresses(state).map((address) => findAt(others, address));
+  // From a list of hosts libpq takes the primary, so the entry that matters is the one that is or was no standby.
+  const isOrWasPrimary = (server: Server | null): boolean =>
+    server !== null && server.standing.kind !== "standby" && !wasStandby(server);
+  return (listed.length === 1 ? listed[0] : listed.find(isOrWasPrimary)) ?? null;
+}
+
+/** The receiver's sender, or else each host in `primary_conninfo`. One port applies to all hosts. */
+function listUpstreamAddresses(state: ServerState): readonly Address[] {
+  const address = upstreamAddress(state);
+  if (address.host?.includes(",") !== true) return [address];
+  const ports = parseConnection(state.primaryConnection).get("port")?.split(",") ?? [];
+  return address.host
+    .split(",")
+    .map((host, at) => ({ host, port: Number(ports[ports.length === 1 ? 0 : at]) || 5432 }));
 }
 
 /** Who is at the address that a standby is set to follow now: another server, itself, or nobody that is known. */

@@ -6,6 +6,8 @@ import { quote } from "../../ssh/quote";
 export interface StoredSettings {
   /** From `primary_conninfo`; null if it names none. */
   readonly applicationName: string | null;
+  /** `wal_log_hints` is switched on in these files. */
+  readonly logsHints: boolean;
   readonly clusterName: string;
   readonly synchronousStandbyNames: string;
   /** `recovery_min_apply_delay` as written; null if it is absent or zero. */
@@ -16,7 +18,7 @@ export interface StoredSettings {
 export function buildStoredSettingsScript(files: readonly string[]): string {
   return `seen=closed; for f in ${quote(files)}; do [ -r "$f" ] || continue; seen=end
  while read -r line || [ -n "$line" ]; do case $line in
-  cluster_name*|synchronous_standby_names*|recovery_min_apply_delay*) printf '%s\\n' "$line" ;;
+  cluster_name*|wal_log_hints*|synchronous_standby_names*|recovery_min_apply_delay*) printf '%s\\n' "$line" ;;
   primary_conninfo*[\\ \\'?\\&]application_name=*) line=\${line##*[\\ \\'?\\&]application_name=}
    case $line in "''"*) line=\${line#"''"}; line=\${line%%"'"*} ;; *) line=\${line%%[\\ \\'\\&]*} ;; esac
    printf "application_name = '%s'\\n" "$line" ;;
@@ -46,6 +48,7 @@ export function parseStoredSettings(text: string): StoredSettings {
   const delay = settings.get("recovery_min_apply_delay") ?? "";
   return {
     applicationName: settings.get("application_name") || null,
+    logsHints: /^(on|t|y|1)/i.test(settings.get("wal_log_hints") ?? ""),
     clusterName: settings.get("cluster_name") ?? "",
     synchronousStandbyNames: settings.get("synchronous_standby_names") ?? "",
     applyDelay: Number.parseFloat(delay) > 0 ? delay : null,

@@ -1,7 +1,9 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction, Step } from "../../engine";
 import { controlObjections, hungPid, nothingToDo } from "../../shared/member-process";
+import { findContainer } from "../../shared/control/container";
 import { endHungEffect } from "../../shared/service";
+import { controlOf } from "../../shared/service-control";
 import { memberIn, serverPid, timelineOf, writers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import { checks, holds } from "./judges";
 import { none, patroniSteps } from "./steps";
@@ -64,10 +66,12 @@ function doubtsOn({ members }: PatroniSnapshot, target: PatroniMember, leader: s
 }
 
 function killServer({ member, node, site, standing }: PatroniMember, pid: number): Step {
+  // A container's user need not exist on the host.
+  const isInContainer = findContainer(controlOf(site.settings.control)) !== null;
   return {
     title: sentence("patroni/step.killServer", { member, pid }),
     node,
-    effect: endHungEffect(null, site.settings.account, pid),
+    effect: endHungEffect(null, isInContainer ? "root" : site.settings.account, pid),
     changes: true,
     deadlineMs: killMs,
     preconditions: [

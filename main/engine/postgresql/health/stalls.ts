@@ -1,24 +1,11 @@
 import type { Detection, HealthRule } from "../../engine";
-import { primariesOf, receivedBytes, solePrimary, standbysOf, upstreamOf, type ServersSnapshot } from "../snapshot";
+import { receivedBytes, solePrimary, standbysOf, upstreamOf, type ServersSnapshot } from "../snapshot";
 import { memberSubject } from "./subjects";
 
 const silenceLimitMs = 10_000;
 
-/** Faults during which every server answers and every connection still shows as streaming. */
+/** A broken link during which both servers answer and the connection still shows as streaming. */
 export const stallRules: readonly HealthRule<ServersSnapshot>[] = [
-  {
-    code: "postgresql/WritesStalled",
-    level: "critical",
-    find: (snapshot) =>
-      primariesOf(snapshot).flatMap((server): readonly Detection[] => {
-        const [now, before] = [server.standing.state, server.previousState];
-        const waiting = Math.min(now.activity?.diskWaitCount ?? 0, before?.activity?.diskWaitCount ?? 0);
-        // A slow disk also makes sessions wait, but its WAL advances.
-        if (waiting === 0 || now.flushBytes !== before?.flushBytes) return [];
-        const facts = { member: server.member, waiting };
-        return [{ subject: memberSubject(server), facts, evidence: [server.state.evidence.id] }];
-      }),
-  },
   {
     code: "postgresql/StandbySilent",
     level: "degraded",

@@ -1,18 +1,19 @@
 import { sentence } from "../../../../contract/sentence";
 import type { Condition, Effect, Step } from "../../engine";
-import { isDelayed, usedSlot, type Server } from "../snapshot";
+import { usedSlot, type Server } from "../snapshot";
 import { findTimeline } from "../timelines";
 import { isOlderThan } from "../versions";
+import { isLastResort } from "./candidates";
 import { holds } from "./judges";
 import { literal, noUndo, slotNameOf, startServer, statement, stopServer } from "./steps";
 import { buildSettingsEffect, buildUpstream, findCurrentUpstream, readConnection, type Upstream } from "./upstream";
 
 const joinMs = 60_000;
 
-/** A delayed standby asks for WAL only after it has replayed what it has, which takes as long as its delay. */
+/** A standby asks for WAL only after it has replayed what it has, so no run can wait for a delayed or paused one to stream. */
 export function listJoinedConditions(standby: Server, primary: Server): readonly Condition[] {
   const { member } = standby;
-  return isDelayed(standby) ? [holds.standby(member)] : [holds.streams({ member, primary: primary.member })];
+  return isLastResort(standby) ? [holds.standby(member)] : [holds.streams({ member, primary: primary.member })];
 }
 
 /** Points a running standby at a primary and keeps its other settings. PostgreSQL 12 reads `primary_conninfo` only at start. */

@@ -38,6 +38,10 @@ export function lostPrimary(snapshot: ServersSnapshot): Server | null {
   );
   if (followed.length === 0 && !(isAddressHidden && standbysOf(snapshot).length > 0))
     return behindMovedAddress(snapshot);
+  const isFollowedUnread = followed.some((server) => findTimeline(server) === null);
+  const hasStandbyOnNewest = standbysOf(snapshot).some((standby) => findTimeline(standby) === newest);
+  // The unreadable server may be on that timeline too, and the standbys have missed nothing that is known.
+  if (isFollowedUnread && hasStandbyOnNewest && followed.length === 1) return followed[0] ?? null;
   if (latest.length === 1) return latest[0] ?? null;
   const isOutdated = (server: Server): boolean => (findTimeline(server) ?? newest) < newest;
   const current = followed.filter((server) => !isOutdated(server) && (latest.length === 0 || latest.includes(server)));

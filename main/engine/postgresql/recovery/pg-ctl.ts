@@ -1,10 +1,11 @@
 import type { Command } from "../../../ssh/access";
+import { quote } from "../../../ssh/quote";
 import type { Effect } from "../../engine";
 import { controlEffect, startEffect, stopEffect } from "../../shared/service";
 import { controlOf, type ServiceControl } from "../../shared/service-control";
 import type { PostgresqlSite } from "../settings";
 import type { Server } from "../snapshot";
-import { buildTool } from "../tools";
+import { buildTool, isInContainer } from "../tools";
 
 /**
  * Starts a server with the options in postmaster.opts, as `pg_ctl restart` would, but never stops one. The file is read on the host because
@@ -37,14 +38,16 @@ function describeByHand({ settings: { binDirectory, dataDirectory, configFile } 
 }
 
 export function buildStartEffect(site: PostgresqlSite, withinMs: number): Effect {
-  const { control, logFile, binDirectory, dataDirectory, configFile, account, port } = site.settings;
+  const { control, logFile, binDirectory, dataDirectory, configFile, account, port, environment } = site.settings;
   const service = controlOf(control);
   if (service !== null) return startEffect(service, account);
   // pg_ctl gives up before the step does, so that its reason is shown.
   const seconds = String(withinMs / 1000 - 30);
   const log = logFile === "" ? `${dataDirectory}/startup.log` : logFile;
   const args = [`${binDirectory}/pg_ctl`, dataDirectory, configFile, log, seconds, String(port)];
-  const command: Command = { argv: ["/bin/sh", "-c", startScript, "sh", ...args], runAs: account };
+  const variables = environment.split(/\s+/).filter((word) => /^\w+=/.test(word));
+  const shell = ["/bin/sh", "-c", startScript, "sh", ...args] as const;
+  const command: Command = { argv: variables.length === 0 ? shell : ["env", ...variables, ...shell], runAs: account };
   return controlEffect(command, "start", describeByHand(site), account);
 }
 
@@ -53,7 +56,19 @@ export function buildStopEffect({ site, liveness }: Server): Effect {
   const { control, account } = site.settings;
   const service = controlOf(control);
   // A plain process would get SIGTERM, which waits for every client to disconnect.
-  if (service !== null && service.kind !== "plain") return stopEffect(service, account, pid);
+  if (service !== null && service.kind !== "plain") return withFastShutdown(site, stopEffect(service, account, pid));
   const command = buildPgCtl(site, "stop", "-m", "fast", "-w", "-t", "60");
-  return controlEffect(command, "stop", service ?? describeByHand(site), account);
+  return controlEffect(command, "stop", service ?? describeByHand(site), account, pid);
+}
+
+/**
+ * An image without STOPSIGNAL gets SIGTERM, on which PostgreSQL waits for its clients until the runtime kills it. The fast shutdown is
+ * requested after the runtime's stop has begun, or a restart policy would start the container again. It fails harmlessly if the server has
+ * already exited.
+ */
+function withFastShutdown(site: PostgresqlSite, stop: Effect): Effect {
+  const fast = buildPgCtl(site, "stop", "-m", "fast", "-W");
+  if (!isInContainer(site) || stop.kind !== "run" || stop.command.runAs !== fast.runAs) return stop;
+  const script = `${quote(stop.command.argv)} & sleep 2; ${quote(fast.argv)} >/dev/null 2>&1; wait $!`;
+  return { ...stop, command: { ...stop.command, argv: ["/bin/sh", "-c", script] } };
 }

@@ -1,6 +1,7 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { PlannedSteps } from "../../engine";
 import { isDelayed, standbysOf, type Server, type ServersSnapshot } from "../snapshot";
+import { isLastResort } from "./candidates";
 import { follow, listJoinedConditions } from "./follow";
 import { canBeModel, holds } from "./judges";
 import { isCascading } from "./lost-primary";
@@ -25,7 +26,7 @@ export function planRegrouping(
     (server) => server.member !== target.member && server.member !== oldPrimary && !diverged.includes(server),
   );
   const canFeed = (source: Server): boolean =>
-    source.member === target.member || (canBeModel(source) && !isDelayed(source) && !diverged.includes(source));
+    source.member === target.member || (canBeModel(source) && !isLastResort(source) && !diverged.includes(source));
   const cascading = others.filter((server) => isCascading(snapshot, server, canFeed));
   const moved = others.filter((server) => !cascading.includes(server) && canBeModel(server));
   const stranded = others.filter((server) => !cascading.includes(server) && !moved.includes(server));
@@ -46,14 +47,16 @@ export function planRegrouping(
       holds.solePrimary(target.member),
       ...[...moved, ...cascading].flatMap((other) => listJoinedConditions(other, target)),
     ],
-    direct: [...moved, ...belowTarget].filter((other) => !isDelayed(other)),
+    direct: [...moved, ...belowTarget].filter((other) => !isLastResort(other)),
   };
 }
 
 export function warnOfDelay(standby: Server, primary: Server): readonly Sentence[] {
-  return isDelayed(standby)
-    ? [sentence("postgresql/warning.delayed-follower", { member: standby.member, primary: primary.member })]
-    : [];
+  if (!isLastResort(standby)) return [];
+  const facts = { member: standby.member, primary: primary.member };
+  return [
+    sentence(isDelayed(standby) ? "postgresql/warning.delayed-follower" : "postgresql/warning.paused-follower", facts),
+  ];
 }
 
 /** Unlogged tables are not replicated, so they are empty after a promotion. */

@@ -1,8 +1,6 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
 import { followsArchive, isLeftOutOf, solePrimary, type Server, type ServersSnapshot } from "../snapshot";
-import { parseConnection } from "../conninfo";
-import { rewindFunctions } from "../recovery-probes";
 import { objectionsToHistory } from "../strangers";
 import { canBeAttested, holds, layoutOf, mayBePrimary } from "./judges";
 import {
@@ -14,9 +12,9 @@ import {
   objectionsToSlot,
   objectionsToStart,
   slotWarnings,
-  type Joining,
 } from "./joining";
 import { chooseRewindLogin, copyFromPrimary, rewindToPrimary } from "./renew-steps";
+import { checkProgram, listRewindBlockers, warnOfRewindLogin } from "./rewind-checks";
 import { checkpoint, provideSlot, startServer, stopServer, dropLeftSlots } from "./steps";
 import { nothingToDo } from "../../shared/member-process";
 
@@ -49,6 +47,7 @@ function renewal(
             ...objectionsToStart(server),
             ...objectionsToDelay(server),
             ...objectionsToLogin(snapshot, server),
+            ...checkProgram(server, rewinds ? "pg_rewind" : "pg_basebackup"),
             ...(rewinds ? objectionsToRewind(snapshot, server) : []),
           ],
         })),
@@ -93,17 +92,6 @@ function objectionsToLogin(snapshot: ServersSnapshot, server: Server): readonly 
     : [];
 }
 
-/** A stock installation has no password for `postgres`, so the grants are the way to a rewind without a new account. */
-function warnOfRewindLogin(joining: Joining): readonly Sentence[] {
-  const { primary, target, upstream } = joining;
-  const { user, isReplicationUser } = chooseRewindLogin(joining);
-  if (isReplicationUser) return [];
-  const role = parseConnection(upstream.connection).get("user") ?? target.site.settings.account;
-  const grant = `GRANT EXECUTE ON FUNCTION ${rewindFunctions.join(", ")} TO "${role.replaceAll('"', '""')}";`;
-  const facts = { member: target.member, primary: primary.member, database: primary.site.settings.database };
-  return [sentence("postgresql/warning.rewind-login", { ...facts, user, role, grant })];
-}
-
 /** Another server that runs and does not tell what it is may be the primary whose data count: nothing is thrown away for this one's. */
 function objectionsToSource({ servers }: ServersSnapshot): readonly Sentence[] {
   const others = servers.filter(
@@ -125,11 +113,13 @@ function objectionsToRewind(snapshot: ServersSnapshot, server: Server): readonly
   const { member, site } = server;
   const { configFile, dataDirectory } = site.settings;
   const primary = solePrimary(snapshot);
+  const joining = joiningOf(snapshot, member);
   const version = primary?.standing.state.versionNumber ?? 0;
   const findsNone = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`) && version < configFileSince;
   return [
     ...(primary === null ? [] : objectionsToHistory(primary, server)),
     ...(findsNone ? [sentence("postgresql/rewind-finds-no-configuration", { member, configFile })] : []),
     ...objectionsToSlot(snapshot, server),
+    ...(joining === null ? [] : listRewindBlockers(joining)),
   ];
 }

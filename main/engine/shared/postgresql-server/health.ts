@@ -37,6 +37,8 @@ export interface PostgresqlServer extends SlotKeeper {
       } | null;
     }
   >;
+  /** Sessions whose writes have made no progress since the poll before. */
+  readonly stalledWriteCount: number;
   readonly prepared: Reading<readonly PreparedTransaction[]>;
   readonly archiving: Reading<Archiving>;
   /** The file its archiver failed on, as its process says; null for none. Told also where no login is let in. */
@@ -167,6 +169,9 @@ export function workRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>):
       }),
   });
   return [
+    each("WritesStalled", "critical", ({ stalledWriteCount, work }) =>
+      stalledWriteCount === 0 ? null : { by: work.evidence, facts: { waiting: stalledWriteCount } },
+    ),
     each("ArchivingFails", "watch", (server) => archivingFails(engine, server)),
     each("ArchivingBehind", "watch", (server) => archivingBehind(engine, server)),
     {

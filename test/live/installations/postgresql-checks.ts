@@ -1,0 +1,59 @@
+// Checks that the PostgreSQL and Patroni scenarios share.
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "vitest";
+import type { Assessment } from "../../../contract/assessment";
+import type { RunRecord } from "../../../contract/recovery";
+import { outcome, verdict, type Console } from "../console";
+import { quote, type Installed } from "./postgresql-site";
+import type { Site, SiteHost } from "./site";
+
+/** The hosts share a busy machine, so findings about the hosts themselves are left out. */
+export function listFindings(assessment: Assessment): readonly string[] {
+  return verdict(assessment).filter((line) => !line.includes(" linux/"));
+}
+
+export function waitForFindings(app: Console, ...expected: readonly string[]): Promise<Assessment> {
+  return app.until((assessment) => listFindings(assessment).join() === expected.join());
+}
+
+export const waitForGreen = (app: Console): Promise<Assessment> => waitForFindings(app);
+export const waitForNoPrimary = (app: Console): Promise<Assessment> =>
+  waitForFindings(app, "critical postgresql/NoPrimary");
+
+/** Adds the cluster from one host and expects all three servers to be healthy. */
+export async function addCluster(app: Console, host: SiteHost, engine = "postgresql"): Promise<void> {
+  await app.findAndKeep(host.name, engine);
+  expect(app.cluster().members).toHaveLength(3);
+  await waitForGreen(app);
+}
+
+export async function recover(app: Console, action: string, host: SiteHost): Promise<RunRecord> {
+  const run = await app.recover(action.includes("/") ? action : `postgresql/${action}`, host.name);
+  expect(outcome(run)).toBe("done");
+  return run;
+}
+
+/** Commits a row on the primary and waits until the standbys show it. */
+export async function expectReplication(
+  installed: Installed,
+  primary: SiteHost,
+  standbys = installed.site.hosts.filter((host) => host !== primary),
+): Promise<void> {
+  const { site } = installed;
+  const row = Math.floor(Math.random() * 1e9);
+  await site.run(primary, `timeout 30 ${installed.buildSql(`INSERT INTO t VALUES (${row})`)}`);
+  for (const host of standbys)
+    await site.waitFor(host, installed.buildSql(`SELECT n FROM t WHERE n = ${row}`), String(row));
+}
+
+/** Neither the desktop's files nor the command records on the hosts may contain the secret. */
+export async function expectNoTrace(site: Site, app: Console, secret: string): Promise<void> {
+  const files = readdirSync(app.directory, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  expect(files.map(({ name }) => name)).toContain("journal.log");
+  expect(files.filter(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(secret))).toEqual([]);
+  const records = await site.runOnAll(
+    `grep -rlF ${quote(secret)} /var/lib/evenkeel /var/tmp/evenkeel* /home 2>/dev/null || true`,
+  );
+  expect(records.join("").trim()).toBe("");
+}
