@@ -3,7 +3,7 @@ import type { Gives, Takes } from "../../contract/channels";
 import type { AddressHosts, Discovery, KnownHost, Login, Node, ServiceAccess } from "../../contract/inventory";
 import { sentence, type Sentence } from "../../contract/sentence";
 import { discover } from "../discover/discover";
-import { listProcesses } from "../discover/processes";
+import { inspectProcesses } from "../discover/processes";
 import { surveyHost } from "../discover/survey";
 import type { AnyEngine } from "../engine/engine";
 import { engines } from "../engine/registry";
@@ -72,9 +72,13 @@ export async function runDiscovery(
   const aliasOf = (name: string): string | null =>
     (hosts.find(({ alias }) => alias === name) ?? hosts.find(({ hostName }) => hostName === name))?.alias ?? null;
   const added = request.added.map((login): Node => {
-    const node = aliasOf(login.host) ?? login.host;
-    return { node, login: { ...login, host: node } };
+    const alias = aliasOf(login.host);
+    // An entry in ssh_config has its own route. Any other host is reached like the rest of the cluster.
+    const { user, transport } = seed;
+    const inherited = alias === null ? seed : { ...(user && { user }), ...(transport && { transport }) };
+    return { node: alias ?? login.host, login: { ...inherited, ...login, host: alias ?? login.host } };
   });
+  const rightsProblems = new Map<string, readonly Sentence[]>();
   const releases: (() => void)[] = [];
   const found = await discover(
     {
@@ -98,7 +102,11 @@ export async function runDiscovery(
         address,
         addresses,
         given: service,
-        processes: oncePer(() => listProcesses(access, processNames)),
+        processes: oncePer(async () => {
+          const { processes, problems } = await inspectProcesses(access, processNames);
+          rightsProblems.set(access.node, problems);
+          return processes;
+        }),
         call: (call) => parts.wire.call(access, call, discoveryCallMs),
         reasonOf: (error) => reasonOf(error, access.node),
       }),
@@ -109,8 +117,16 @@ export async function runDiscovery(
     seed,
     [...saved, ...added.filter(({ node }) => !saved.some((one) => one.node === node))],
   ).finally(() => releases.forEach((release) => release()));
-  const notes = parts.certificates.since(startedAt).map(firstSeen);
-  return { ...found, notes, survey: [], added: added.map(({ node }) => node) };
+  const withMembers = new Set(found.clusters.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
+  // Hosts that were only checked for an address, or that run nothing, need no open connection. The first one may still be surveyed.
+  const unused = found.tried.slice(1).filter(({ node }) => !withMembers.has(node) && kept(node) === undefined);
+  for (const { node } of unused) if (parts.walks.get(node) === discoveryId) await parts.access.forget(node);
+  const listRights = (hasMembers: boolean): readonly Sentence[] =>
+    [...rightsProblems].flatMap(([node, problems]) => (withMembers.has(node) === hasMembers ? problems : []));
+  // Missing rights explain a host on which nothing was found. On the others they are only worth knowing.
+  const problems = [...listRights(false), ...found.problems];
+  const notes = [...listRights(true), ...parts.certificates.since(startedAt).map(firstSeen)];
+  return { ...found, problems, notes, survey: [], added: added.map(({ node }) => node) };
 }
 
 function firstSeen({ node, service, certificate }: KnownCertificate): Sentence {

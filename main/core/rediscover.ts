@@ -1,5 +1,5 @@
 import type { Takes } from "../../contract/channels";
-import type { Cluster, DiscoveredCluster, Login, Rediscovery, ServiceAccess } from "../../contract/inventory";
+import type { Cluster, DiscoveredCluster, Rediscovery, ServiceAccess } from "../../contract/inventory";
 import { sentence, type Sentence } from "../../contract/sentence";
 import { mergeDiscovery, type Merged } from "../discover/merge";
 import type { AnyEngine } from "../engine/engine";
@@ -29,7 +29,7 @@ export function createRediscoveryHandlers(
       engines: [engine],
       login: template,
       saved: saved.nodes,
-      added: logins.map((login): Login => ({ ...(template.user !== undefined && { user: template.user }), ...login })),
+      added: logins,
       service: given.service ?? inferServiceAccess(engine, saved),
       addressHosts: { ...Object.fromEntries(assigned), ...given.addressHosts },
     });
