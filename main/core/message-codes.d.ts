@@ -10,6 +10,7 @@ import type linux from "../engine/linux/messages.en.json";
 import type patroni from "../engine/patroni/messages.en.json";
 import type postgresql from "../engine/postgresql/messages.en.json";
 import type redisCluster from "../engine/redis-cluster/messages.en.json";
+import type redisReplication from "../engine/redis-replication/messages.en.json";
 import type redisSentinel from "../engine/redis-sentinel/messages.en.json";
 import type clientRouting from "../engine/shared/client-routing/messages.en.json";
 import type { RoutedEngine } from "../engine/shared/client-routing/routing";
@@ -57,6 +58,7 @@ type OfEngines = typeof cassandra &
   typeof patroni &
   typeof postgresql &
   typeof redisCluster &
+  typeof redisReplication &
   typeof redisSentinel &
   typeof yarn &
   typeof zookeeper &
@@ -65,7 +67,7 @@ type OfEngines = typeof cassandra &
   Under<RoutedEngine, typeof clientRouting> &
   Under<"hdfs" | "yarn", typeof hadoop> &
   Under<"patroni" | "postgresql", typeof postgresqlServer> &
-  Under<"redis-cluster" | "redis-sentinel", typeof redisServer>;
+  Under<"redis-cluster" | "redis-replication" | "redis-sentinel", typeof redisServer>;
 
 // A code without words, or one that is put together wrongly, does not compile.
 declare module "../../contract/sentence" {

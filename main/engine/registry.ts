@@ -7,6 +7,7 @@ import { linux } from "./linux";
 import { patroni } from "./patroni";
 import { postgresql } from "./postgresql";
 import { redisCluster } from "./redis-cluster";
+import { redisReplication } from "./redis-replication";
 import { redisSentinel } from "./redis-sentinel";
 import { yarn } from "./yarn";
 import { zookeeper } from "./zookeeper";
@@ -26,4 +27,5 @@ export const engines: readonly AnyEngine[] = [
   zookeeper,
   redisCluster,
   redisSentinel,
+  redisReplication,
 ];

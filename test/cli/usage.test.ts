@@ -272,6 +272,7 @@ describe("the shortcuts", () => {
     ["postgresql", "failover", "switchover"],
     ["patroni", "failover", "switchover"],
     ["redis-cluster", "forced-failover", "failover"],
+    ["redis-replication", "failover", "switchover"],
     ["redis-sentinel", "failover-after-loss", "failover"],
     ["hdfs", "make-active", "failover"],
     ["yarn", "failover", "failover"],

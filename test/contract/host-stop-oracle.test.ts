@@ -19,6 +19,7 @@ const oracles: Readonly<Record<string, (left: Left) => Level>> = {
   zookeeper: (left) => needs(left("z1", "z2", "z3") >= 2),
   patroni: (left) => needs(left("t1", "t2", "t3") >= 1),
   postgresql: (left) => (left("pg-1") === 1 ? "ok" : needs(left("pg-2", "pg-3") >= 1, "watch")),
+  "redis-replication": (left) => (left("g1") === 1 ? "ok" : needs(left("g2", "g3") >= 1, "watch")),
   "redis-sentinel": (left) =>
     left("s1:6379") === 1 ? "ok" : needs(left("s2:6379", "s3:6379") >= 1, left("s1", "s2", "s3") >= 2 ? "ok" : "watch"),
   "redis-cluster": (left) =>

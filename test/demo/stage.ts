@@ -41,6 +41,8 @@ const stagings: Readonly<Record<string, Staging>> = {
     await lab.run(follower, "redis-cli config set cluster-replica-no-failover yes");
     await kill(leader);
   },
+  "redis-replication/failover": leaderKilled,
+  "redis-replication/start-server": followerKilled,
   "redis-sentinel/start-member": leaderKilled,
   "redis-sentinel/failover-after-loss": async ({ lab, kill, leader }) => {
     for (const { name } of lab.hosts.slice(0, 2)) await lab.faults.kill(name, "redis-sentinel");

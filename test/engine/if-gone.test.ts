@@ -66,6 +66,11 @@ it("says what the end of each server of a healthy cluster would mean", () => {
         "r3: ok: r4 takes over by itself",
         "r4: ok: nobody could take over from r3 any more",
       ],
+      "redis-replication": [
+        "g1: watch: writes stop until somebody fails over to g2",
+        "g2: ok: the others go on",
+        "g3: ok: the others go on",
+      ],
       "redis-sentinel": [
         "s1:6379: ok: one of s2:6379, s3:6379 takes over by itself",
         "s2:6379: ok: the others go on",

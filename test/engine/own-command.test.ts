@@ -41,6 +41,8 @@ it("has a place in restarts alone: nowhere else is a server stopped and started 
       "redis-cluster/restart-node",
       "redis-sentinel/restart-member",
       "redis-sentinel/rolling-restart",
+      "redis-replication/restart-server",
+      "redis-replication/rolling-restart",
     ]
   `);
 });

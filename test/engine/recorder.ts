@@ -8,7 +8,7 @@ import { systemClock } from "../../main/clock";
 import type { AnyEngine } from "../../main/engine/engine";
 import type { Reading } from "../../main/probe/probe";
 import { gather } from "../../main/monitor/gather";
-import { createTakeReadings, type TakeReadings } from "../../main/probe/run-probes";
+import { createTakeReadings, type Purpose, type TakeReadings } from "../../main/probe/run-probes";
 import { createWire } from "../../main/probe/wire/wire";
 import { everyCertificate, passwordsOf } from "../probe/wire-parts";
 import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
@@ -27,6 +27,8 @@ export function isWanted(engine: string, name: string): boolean {
 export interface RecordOptions extends Pick<RecordedCase, "what" | "version" | "origin"> {
   /** Looks twice, so that rates can be made. */
   readonly withPrevious?: boolean;
+  /** `recovery` also records the probes that only recoveries ask. */
+  readonly purpose?: Purpose;
   /** What happens between the two looks; two seconds pass when left out. */
   readonly betweenLooks?: () => Promise<void>;
 }
@@ -98,11 +100,11 @@ async function look(
   engine: AnyEngine,
   { nodes, members }: Pick<Cluster, "nodes" | "members">,
   directory: string,
-  about: Pick<RecordedCase, "what" | "version" | "origin">,
+  { purpose, ...about }: Omit<RecordOptions, "withPrevious" | "betweenLooks">,
 ): Promise<void> {
   for (const { node, login } of nodes) access.know(node, login);
   await engine.open(async (opened) => {
-    const { members: seen, taken } = await gather({ access, take }, opened, members, null);
+    const { members: seen, taken } = await gather({ access, take }, opened, members, null, purpose);
     const raws = new Map<string, string>();
     const recorded: RecordedCase = {
       engine: engine.id,

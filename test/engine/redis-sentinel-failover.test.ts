@@ -4,7 +4,12 @@ import { redisSentinelProbes, type RedisSentinelProbes } from "../../main/engine
 import { failover, failoverAfterLoss } from "../../main/engine/redis-sentinel/recovery/failover";
 import { redisSentinelJudges } from "../../main/engine/redis-sentinel/recovery/judges";
 import { redisSentinelSettings } from "../../main/engine/redis-sentinel/settings";
-import { replicasOf, snapshotSentinels, type SentinelSnapshot } from "../../main/engine/redis-sentinel/snapshot";
+import {
+  mastersOf,
+  replicasOf,
+  snapshotSentinels,
+  type SentinelSnapshot,
+} from "../../main/engine/redis-sentinel/snapshot";
 import type { WatchedMaster } from "../../main/engine/redis-sentinel/watched";
 import { replay } from "./case";
 
@@ -67,7 +72,7 @@ describe("a failover that is asked for", () => {
   });
 
   it("holds writes back for no longer than it says, and lets them go on wherever it ends before the failover", () => {
-    const snapshot = snapshotSentinels(recorded("healthy"));
+    const snapshot = snapshotSentinels(told(recorded("healthy"), () => ({ downAfterMs: 30_000 })));
     const target = failover.targets(snapshot)[0]?.target ?? "";
     const { steps, warnings } = failover.plan(snapshot, target);
     const heldMs = [...JSON.stringify(steps.map(({ effect }) => effect)).matchAll(/"PAUSE","(\d+)","WRITE"/g)].map(
@@ -78,6 +83,32 @@ describe("a failover that is asked for", () => {
     expect(heldMs.reduce((sum, forMs) => sum + forMs, 0)).toBe(holdMs);
     expect(steps.map(({ takesBack }) => takesBack === true)).toEqual([true, false, false]);
     expect(steps[0]?.undo).toMatchObject({ kind: "by", effect: { command: ["CLIENT", "UNPAUSE"] } });
+  });
+
+  it("raises a short down-after-milliseconds above the pause, and restores each sentinel's own value", () => {
+    const downAfter = { s1: 3_000, s2: 4_000, s3: 90_000 };
+    const snapshot = snapshotSentinels(
+      told(recorded("healthy"), (_, node) => ({ downAfterMs: downAfter[node as "s1"] })),
+    );
+    const { steps } = failover.plan(snapshot, failover.targets(snapshot)[0]!.target);
+    const listValues = (effect: unknown) =>
+      [...JSON.stringify(effect).matchAll(/"down-after-milliseconds","(\d+)"/g)].map(([, ms]) => Number(ms));
+    expect(listValues(steps[0]?.effect)).toEqual([60_000, 60_000, 90_000]);
+    expect(listValues(steps[0]?.undo)).toEqual([3_000, 4_000, 90_000]);
+    expect(listValues(steps.at(-1)?.effect)).toEqual([3_000, 4_000, 90_000]);
+  });
+
+  it("does not resume writes on the old master beside another master", () => {
+    const healthy = snapshotSentinels(recorded("healthy"));
+    const { steps } = failover.plan(healthy, failover.targets(healthy)[0]!.target);
+    const undo = steps.find(({ title }) => title.code === "redis-sentinel/step.hold")?.undo;
+    const [condition] = undo?.kind === "by" ? undo.preconditions : [];
+    const check = redisSentinelJudges[condition!.code]!;
+    expect(check(healthy, condition!.facts)).toBeNull();
+    const split = snapshotSentinels(recorded("split-view"));
+    expect(mastersOf(split).map(({ member }) => check(split, { member })?.code)).toEqual(
+      Array(2).fill("redis-sentinel/masters-are"),
+    );
   });
 
   it("is done only when every sentinel knows of a later one", () => {

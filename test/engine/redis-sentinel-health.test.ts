@@ -109,3 +109,18 @@ describe("no master among the servers of the inventory", () => {
     expect(noMaster(sentinels)).toMatchObject([{ cannotTell: { code: "redis-sentinel/not-all-seen" } }]);
   });
 });
+
+describe("a member that the sentinels report and that is not monitored", () => {
+  const rule = redisSentinelHealth.find(({ code }) => code === "discover/MemberNotMonitored")!;
+
+  it.each([
+    ["s1:6379", /\.21:6379$/],
+    ["s3:6379", /\.23:6379$/],
+    ["s3", /\.23:26379$/],
+  ])("is a finding when %s is left out", (member, address) => {
+    const members = recorded("healthy").filter(({ site }) => site.member !== member);
+    expect(rule.find(snapshotSentinels(members))).toMatchObject([
+      { facts: { address: expect.stringMatching(address) } },
+    ]);
+  });
+});

@@ -1,5 +1,5 @@
 import type { AnyEngine } from "../../main/engine/engine";
-import { isWanted, openRecorder } from "../engine/recorder";
+import { isWanted, openRecorder, type RecordOptions } from "../engine/recorder";
 import type { Lab } from "../lab/start-lab";
 import type { Console } from "./console";
 
@@ -16,6 +16,7 @@ export function recordCaseOf(
   engine: AnyEngine,
   version: string,
   seat: () => { readonly lab: Lab; readonly console: Console },
+  purpose: RecordOptions["purpose"] = "cycle",
 ): RecordCase {
   return async (name, what, betweenLooks) => {
     if (!isWanted(engine.id, name)) return;
@@ -23,6 +24,7 @@ export function recordCaseOf(
     await openRecorder(lab.sshConfigPath).record(engine, console.cluster(), name, {
       what,
       version,
+      purpose,
       origin: `${console.cluster().nodes.length} Debian 12 hosts of the lab`,
       withPrevious: name === "healthy" || betweenLooks !== undefined,
       ...(betweenLooks !== undefined && { betweenLooks }),

@@ -183,16 +183,18 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   it("live: redis-sentinel / failover: where it cannot go on midway the writes it held back go on at once", async () => {
     const { master, replica } = await well();
     const runId = await console.begin("redis-sentinel/failover", at(data, master));
-    while ((await console.run(runId)).steps[0]?.startedAt === null) await pause(10);
-    while ((await console.run(runId)).steps[0]?.state === "checking") await pause(10);
+    const readHold = async () =>
+      (await console.run(runId)).steps.find(({ step }) => step.title.code === "redis-sentinel/step.hold");
+    while ((await readHold())?.startedAt === null) await pause(10);
+    while ((await readHold())?.state === "checking") await pause(10);
     // A server that may be promoted is no longer seen from here; the sentinels notice nothing.
     await lab.faults.stopSshd(replica);
     mend.push(() => lab.faults.startSshd(replica));
     const run = await console.ended(runId);
-    expect([run.state, run.steps.at(-1)?.step.title.code, run.steps.at(-1)?.state]).toEqual([
+    expect([run.state, ...run.steps.slice(-2).map(({ step, state }) => [step.title.code, state])]).toEqual([
       "undone",
-      "redis-sentinel/step.resume",
-      "kept",
+      ["redis-sentinel/step.resume", "kept"],
+      ["redis-sentinel/step.restoreDownAfter", "kept"],
     ]);
     expect(await lab.run(master, "timeout 2 redis-cli set after-the-pause 1")).toBe("OK\n");
   });

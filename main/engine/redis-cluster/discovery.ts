@@ -4,6 +4,7 @@ import { foundTogether } from "../shared/found-together";
 import {
   callOf,
   foundServers,
+  listLocalAddresses,
   lookAtServer,
   redisProcessNames,
   spokenTo,
@@ -27,11 +28,12 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, server: FoundServer
   const isMarked = server.process.argv.join(" ").includes("[cluster]");
   try {
     const found = await spokenTo(access, ask, server, false);
-    const { info, settings } = await lookAtServer(ask, found, false);
+    const { info, settings, problems } = await lookAtServer(access, ask, found, false);
     if (info.mode !== "cluster") return nothing;
     const known = parseNodes(await ask.call(callOf(found, ["CLUSTER", "NODES"])));
     const own = known.find(({ isMyself }) => isMyself);
     if (own === undefined) return nothing;
+    const local = [own.host, ...(await listLocalAddresses(ask))];
     return {
       members: [
         {
@@ -41,9 +43,9 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, server: FoundServer
         },
       ],
       peers: known
-        .filter((node) => !node.isMyself && node.host !== "" && node.host !== own.host)
+        .filter((node) => !node.isMyself && node.host !== "" && !local.includes(node.host))
         .map(({ host, hostName }) => ({ names: [hostName, host].filter((name) => name !== "") })),
-      problems: [],
+      problems,
     };
   } catch (error) {
     // Any other Redis that refuses is spoken of by the engine of sentinels.

@@ -20,15 +20,17 @@ import { restartNode, startNode } from "./recovery/restart";
 import { rollingRestart } from "./recovery/rolling-restart";
 import { assignSlots, finishOpenSlots, rebalanceByBytes, rebalanceBySlots } from "./recovery/slots";
 import { redisClusterSettings } from "./settings";
-import { snapshotCluster } from "./snapshot";
+import { snapshotCluster, type ClusterSnapshot } from "./snapshot";
 import { redisClusterIfGone } from "./if-gone";
 import { redisClusterTolerance } from "./tolerance";
+import { declareVersions } from "../shared/redis-server/version";
 
 /** Redis Cluster, and Valkey's. */
 export const redisCluster = defineEngine({
   id: "redis-cluster",
   settings: redisClusterSettings,
   messages: withSharedMessages("redis-cluster", { en, "zh-CN": zhCN }, redisServerMessages),
+  versions: declareVersions<ClusterSnapshot>(({ nodes }) => nodes, "redis-cluster/start-node"),
   discovery: redisClusterDiscovery,
   probes: redisClusterProbes,
   snapshot: snapshotCluster,

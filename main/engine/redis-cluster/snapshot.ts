@@ -13,6 +13,7 @@ import {
 import { standardValidityFactor, type ClusterSettings, type ClusterState, type RedisClusterProbes } from "./probes";
 import type { RedisClusterSite, redisClusterSettings } from "./settings";
 import { allSlots, showRanges, without, type KnownNode, type SlotRange } from "./topology";
+import { repairControl } from "../shared/redis-server/settings";
 
 export interface ClusterNode extends RedisServer {
   readonly site: RedisClusterSite;
@@ -55,7 +56,13 @@ function nodeOf(told: Readings, all: readonly Readings[]): ClusterNode {
   const { site, readings } = told;
   const own = readings.nodes.kind === "value" ? (readings.nodes.value.find(({ isMyself }) => isMyself) ?? null) : null;
   const id = own?.id ?? site.settings.nodeId;
-  return { ...readings, ...serverOf("redis-cluster", told, hearersOf(id, lookBefore(told), all)), site, id, own };
+  return {
+    ...readings,
+    ...serverOf("redis-cluster", told, hearersOf(id, lookBefore(told), all)),
+    site: repairControl(site),
+    id,
+    own,
+  };
 }
 
 /** Who has heard it since the look before: nodes it has answered, and replicas its writes reached. */

@@ -1,18 +1,25 @@
+import { sentence } from "../../../contract/sentence";
 import type { NodeAccess } from "../../ssh/access";
 import { parsePairLists, parseClients } from "../../probe/parse/redis-lists";
 import type { Discovery, DiscoveryAsk, Discovered } from "../engine";
 import { foundTogether } from "../shared/found-together";
 import { isLoopback } from "../shared/loopback";
 import {
+  askOptionally,
   callOf,
   foundServers,
+  listLocalAddresses,
   lookAtServer,
   redisProcessNames,
+  reportUnaddressed,
   sentinelProcessNames,
   spokenTo,
   type FoundServer,
   type RedisPlace,
 } from "../shared/redis-server/discovery";
+import { parseAddress } from "../shared/redis-server/address";
+import { findSentinelManaged, type ChainLink } from "../shared/redis-server/upstream";
+import { findContainer, hostPath } from "../shared/control/container";
 
 const nothing: Discovered = { members: [], peers: [], problems: [] };
 const sentinelPort = 26_379;
@@ -38,10 +45,14 @@ export const redisSentinelDiscovery: Discovery = {
     );
     // A sentinel has its host's name, and the server beside it that with its port.
     const parts = [foundTogether(own.map(({ sighted }) => sighted)), foundTogether(data)];
+    const local = await listLocalAddresses(ask);
     return {
       members: parts.flatMap(({ members }) => members),
-      peers: parts.flatMap(({ peers }) => peers),
-      problems: parts.flatMap(({ problems }) => problems),
+      peers: parts.flatMap(({ peers }) => peers).filter(({ names }) => !names.some((name) => local.includes(name))),
+      problems: [
+        ...parts.flatMap(({ problems }) => problems),
+        ...reportUnaddressed(access.node, await ask.processes()),
+      ],
     };
   },
 };
@@ -53,21 +64,22 @@ async function lookAtSentinel(
 ): Promise<{ readonly views: readonly View[]; readonly sighted: Discovered }> {
   try {
     const found = await spokenTo(access, ask, server, true);
-    const { info, settings } = await lookAtServer(ask, found, true);
+    const { info, settings, configFile, problems } = await lookAtServer(access, ask, found, true);
     if (info.mode !== "sentinel") return { views: [], sighted: nothing };
     const views = await viewsOf(ask, found);
-    const files = await configuredFiles(access, info.configFile);
+    const files = await configuredFiles(access, configFile);
     const sighted = views.map((view) =>
       sightedBy(view, access.node, {
         ...settings,
-        logFile: files.logfile ?? settings.logFile,
-        pidFile: files.pidfile ?? settings.pidFile,
+        logFile: (files.logfile && hostPath(server.process.service, files.logfile)) ?? settings.logFile,
+        pidFile: (findContainer(server.process.service) === null ? files.pidfile : "") ?? settings.pidFile,
         kind: "sentinel",
         masterName: view.name,
         announced: `${ask.address}:${found.port}`,
       }),
     );
-    return { views, sighted: foundTogether(sighted) };
+    const idle = views.length > 0 ? [] : [sentence("redis-sentinel/monitors-nothing", { node: access.node })];
+    return { views, sighted: foundTogether([...sighted, { ...nothing, problems: [...problems, ...idle] }]) };
   } catch (error) {
     return { views: [], sighted: { ...nothing, problems: [ask.reasonOf(error)] } };
   }
@@ -81,14 +93,22 @@ async function lookAtData(
 ): Promise<Discovered> {
   try {
     const found = await spokenTo(access, ask, server, false);
-    const { info, settings } = await lookAtServer(ask, found, false);
+    const { info, settings, problems } = await lookAtServer(access, ask, found, false);
     if (info.mode !== "standalone") return nothing;
-    const views = own.length > 0 ? own : await askConnectedSentinels(ask, found);
-    const view =
-      views.find(({ data }) => data.some(({ runId }) => runId === info.runId)) ?? atAddress(views, ask, found);
-    if (view === undefined) return nothing;
-    const announced = view.data.find(({ runId }) => runId === info.runId)?.address ?? `${ask.address}:${found.port}`;
-    return sightedBy(view, access.node, { ...settings, kind: "data", masterName: view.name, announced });
+    const local = findView(own, info.runId) ?? atAddress(own, ask, found);
+    const managed = local === undefined ? await findSentinelManaged(ask, { place: found, info }) : null;
+    if (local === undefined && managed === null) return nothing;
+    const { view, sentinelHosts } =
+      managed === null ? { view: local, sentinelHosts: [] } : await findRemoteView(ask, own, managed);
+    const announced = view?.data.find(({ runId }) => runId === info.runId)?.address ?? `${ask.address}:${found.port}`;
+    const member = { ...settings, kind: "data", masterName: view?.name ?? "", announced };
+    // Without a view, the run ID joins this server to its sentinels once their hosts are visited.
+    const data = [{ runId: managed?.info.runId ?? "", address: announced }];
+    const replicaHosts = info.replication?.replicas.map(({ host }) => host) ?? [];
+    return foundTogether([
+      sightedBy(view ?? { name: "redis-sentinel", data, sentinels: [] }, access.node, member),
+      { members: [], peers: listPeers([...sentinelHosts, ...replicaHosts], ask.addresses), problems },
+    ]);
   } catch (error) {
     // Whose it is cannot be told. A server of a cluster says so in its title, and is spoken of there.
     const isOfCluster = server.process.argv.join(" ").includes("[cluster]");
@@ -119,21 +139,33 @@ async function viewsOf(ask: DiscoveryAsk, place: RedisPlace): Promise<readonly V
   );
 }
 
-/** Sentinels name their connections `sentinel-<id>-cmd`; where they listen is told by none, so their standard port is tried. */
-async function askConnectedSentinels(ask: DiscoveryAsk, found: FoundServer): Promise<readonly View[]> {
-  const clients = parseClients(await ask.call(callOf(found, ["CLIENT", "LIST"])));
-  const hosts = clients
+function findView(views: readonly View[], runId: string): View | undefined {
+  return views.find(({ data }) => data.some((server) => server.runId === runId));
+}
+
+/** Sentinels name their connections `sentinel-<id>-cmd`. Nothing reveals their listening port, so the default one is tried. */
+async function findRemoteView(
+  ask: DiscoveryAsk,
+  own: readonly View[],
+  { place, info }: ChainLink,
+): Promise<{ readonly view: View | undefined; readonly sentinelHosts: readonly string[] }> {
+  const clients = await askOptionally(async () => parseClients(await ask.call(callOf(place, ["CLIENT", "LIST"]))));
+  const sentinelHosts = (clients ?? [])
     .filter(({ name }) => /^sentinel-[0-9a-f]+-cmd$/.test(name))
-    .map(({ address }) => address.slice(0, address.lastIndexOf(":")));
-  for (const host of new Set(hosts)) {
-    try {
-      return await viewsOf(ask, { ...found, host, port: sentinelPort });
-    } catch (error) {
-      // The next one may answer; where none does the server is nobody's member from here.
-      if (!(error instanceof Error)) throw error;
-    }
-  }
-  return [];
+    .map(({ address }) => parseAddress(address).host);
+  let view = findView(own, info.runId);
+  for (const host of new Set(sentinelHosts))
+    view ??= findView(
+      (await askOptionally(() => viewsOf(ask, { ...place, host, port: sentinelPort }))) ?? [],
+      info.runId,
+    );
+  return { view, sentinelHosts };
+}
+
+function listPeers(hosts: readonly string[], own: readonly string[]): Discovered["peers"] {
+  return [...new Set(hosts)]
+    .filter((host) => !own.includes(host) && !isLoopback(host))
+    .map((host) => ({ names: [host] }));
 }
 
 function sightedBy(
@@ -142,12 +174,10 @@ function sightedBy(
   settings: Discovered["members"][number]["member"]["settings"],
 ): Discovered {
   const own = String(settings.announced);
-  const hosts = [...view.data, ...view.sentinels]
-    .map(({ address }) => hostOf(address))
-    .filter((host) => host !== hostOf(own) && !isLoopback(host));
+  const hosts = [...view.data, ...view.sentinels].map(({ address }) => hostOf(address));
   return {
     members: [{ clusterKeys: keysOf(view, node), clusterName: view.name, member: { node, settings } }],
-    peers: [...new Set(hosts)].map((host) => ({ names: [host] })),
+    peers: listPeers(hosts, [hostOf(own)]),
     problems: [],
   };
 }
@@ -161,9 +191,9 @@ function sightedBy(
 function keysOf({ name, data }: View, node: string): readonly string[] {
   const keys = data.flatMap(({ runId, address }) => [
     ...(runId === "" ? [] : [runId]),
-    isLoopback(hostOf(address)) ? `${node} ${address}` : address,
+    isLoopback(hostOf(address)) ? `${name} ${node} ${address}` : `${name} ${address}`,
   ]);
-  return [...new Set(keys)].map((key) => `${name} ${key}`);
+  return [...new Set(keys)];
 }
 
 function hostOf(address: string): string {

@@ -12,6 +12,7 @@ import {
   nodePartlyRead,
   nobodyWatches,
 } from "./health/sentinels";
+import { memberNotMonitored } from "./health/unmonitored";
 
 export const redisSentinelHealth: readonly Rule[] = [
   splitView,
@@ -27,6 +28,7 @@ export const redisSentinelHealth: readonly Rule[] = [
   flagged("SubjectivelyDown", "watch", (flags) => flags.includes("s_down") && !flags.includes("o_down")),
   tilt,
   ghostCounted,
+  memberNotMonitored,
   replicaAstray,
   replicaLinkDown,
   replicaLagging,

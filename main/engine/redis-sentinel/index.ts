@@ -20,9 +20,10 @@ import { repointReplica } from "./recovery/replica";
 import { restartMember, startMember } from "./recovery/restart";
 import { rollingRestart } from "./recovery/rolling-restart";
 import { redisSentinelSettings } from "./settings";
-import { snapshotSentinels } from "./snapshot";
+import { snapshotSentinels, type SentinelSnapshot } from "./snapshot";
 import { redisSentinelIfGone } from "./if-gone";
 import { redisSentinelTolerance } from "./tolerance";
+import { declareVersions } from "../shared/redis-server/version";
 
 /** Redis replication watched by sentinels. */
 export const redisSentinel = defineEngine(
@@ -30,6 +31,7 @@ export const redisSentinel = defineEngine(
     id: "redis-sentinel",
     settings: redisSentinelSettings,
     messages: withSharedMessages("redis-sentinel", { en, "zh-CN": zhCN }, redisServerMessages),
+    versions: declareVersions<SentinelSnapshot>(({ members }) => members, "redis-sentinel/start-member"),
     discovery: redisSentinelDiscovery,
     probes: redisSentinelProbes,
     snapshot: snapshotSentinels,

@@ -13,6 +13,7 @@ import {
 import type { RedisSentinelProbes } from "./probes";
 import type { RedisSentinelSite, redisSentinelSettings } from "./settings";
 import type { QuorumCheck, WatchedMaster, WatchedReplica, WatchedSentinel } from "./watched";
+import { repairControl } from "../shared/redis-server/settings";
 
 interface Member extends RedisServer {
   readonly site: RedisSentinelSite;
@@ -52,7 +53,7 @@ export function snapshotSentinels(readings: readonly Readings[]): SentinelSnapsh
 }
 
 function memberOf(read: Readings, all: readonly Readings[]): DataServer | Sentinel {
-  const shared = { ...serverOf("redis-sentinel", read, hearersOf(read, all)), site: read.site };
+  const shared = { ...serverOf("redis-sentinel", read, hearersOf(read, all)), site: repairControl(read.site) };
   const { master, replicas, sentinels, quorum, slowCalls = null, replicasNeeded = null, saving = null } = read.readings;
   if (master === undefined || replicas === undefined || sentinels === undefined || quorum === undefined)
     return { ...shared, kind: "data", slowCalls, replicasNeeded, saving };

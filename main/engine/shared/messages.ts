@@ -11,6 +11,7 @@ export type MemberEngine =
   | "patroni"
   | "postgresql"
   | "redis-cluster"
+  | "redis-replication"
   | "redis-sentinel"
   | "zookeeper"
   | "cassandra";

@@ -3,6 +3,7 @@ import { wordsOf } from "./redis-reply";
 
 /** What INFO says of a data server or a sentinel. What a version or mode does not tell is null. */
 export interface RedisInfo {
+  readonly product: "Redis" | "Valkey";
   readonly version: string;
   /** `cluster`, `standalone` or `sentinel`. */
   readonly mode: string;
@@ -74,10 +75,13 @@ export type RedisReplication = {
   readonly offsetBytes: number;
   /** A replica that falls further behind than this while cut off needs a full copy. */
   readonly backlogBytes: number;
+  /** Connected replicas. A replica lists its own in a cascade. */
+  readonly replicas: readonly ToldReplica[];
+  /** A FAILOVER command has not finished, and writes are paused. Always false before 6.2. */
+  readonly isFailingOver: boolean;
 } & (
   | {
       readonly role: "master";
-      readonly replicas: readonly ToldReplica[];
       /** Replicas that count for min-replicas-to-write; null where that is not set. */
       readonly goodReplicaCount: number | null;
     }
@@ -90,6 +94,8 @@ export type RedisReplication = {
       readonly linkDownSeconds: number | null;
       readonly lastHeardSeconds: number | null;
       readonly isSyncing: boolean;
+      /** Set by `replica-read-only no`. */
+      readonly isWritable: boolean;
       /** 0: never to be promoted by a sentinel. */
       readonly priority: number;
     }
@@ -116,6 +122,7 @@ export function parseInfo(text: string): RedisInfo {
   const fields = fieldsOf(wordsOf("INFO", text));
   const sentinelTilt = fields.maybeNumber("sentinel_tilt");
   return {
+    product: fields.maybe("valkey_version") === null ? "Redis" : "Valkey",
     version: fields.maybe("valkey_version") ?? fields.text("redis_version"),
     mode: fields.maybe("server_mode") ?? fields.text("redis_mode"),
     runId: fields.text("run_id"),
@@ -189,6 +196,8 @@ function replicationOf(fields: Fields): RedisReplication {
     replicationId: fields.text("master_replid"),
     earlierReplicationId: fields.maybe("master_replid2") ?? "",
     backlogBytes: fields.number("repl_backlog_size"),
+    replicas: fields.all.filter(([name]) => /^slave\d+$/.test(name)).map(([, value]) => replicaOf(value)),
+    isFailingOver: (fields.maybe("master_failover_state") ?? "no-failover") !== "no-failover",
   };
   if (fields.text("role") === "master")
     return {
@@ -196,7 +205,6 @@ function replicationOf(fields: Fields): RedisReplication {
       role: "master",
       offsetBytes: fields.number("master_repl_offset"),
       goodReplicaCount: fields.maybeNumber("min_slaves_good_slaves"),
-      replicas: fields.all.filter(([name]) => /^slave\d+$/.test(name)).map(([, value]) => replicaOf(value)),
     };
   return {
     ...shared,
@@ -208,6 +216,7 @@ function replicationOf(fields: Fields): RedisReplication {
     linkDownSeconds: linkDownSecondsOf(fields),
     lastHeardSeconds: notNegative(fields.maybeNumber("master_last_io_seconds_ago")),
     isSyncing: fields.number("master_sync_in_progress") === 1,
+    isWritable: fields.maybe("slave_read_only") === "0",
     priority: fields.number("slave_priority"),
   };
 }

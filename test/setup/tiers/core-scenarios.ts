@@ -22,6 +22,7 @@ export const coreRows: Readonly<Record<string, readonly string[]>> = {
   ],
   patroni: [...leaderRows, "switchover", "failover", "leader-changed", "end-second-primary", "store-lost-midway"],
   "redis-cluster": [...leaderRows, "failover", "forced-failover", "takeover", "majority-partition"],
+  "redis-replication": ["switchover", "leader-killed"],
   "redis-sentinel": [...leaderRows, "failover", "failover-after-loss"],
   etcd: ["move-leader", "lone-member", "replace-member"],
   zookeeper: ["move-leadership", "serves-alone"],

@@ -6,6 +6,7 @@ import { memberSubject } from "../../shared/redis-server/health";
 import { isUndetermined, namesOf } from "../../shared/redis-server/server";
 import { contested, nameOf, isOutside, nodeById, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { showRanges, type KnownNode } from "../topology";
+import { markUnmonitoredRule } from "../../shared/unmonitored";
 
 export const cluster: Subject = { kind: "cluster" };
 
@@ -166,7 +167,7 @@ export function accusation(
   };
 }
 
-export const nodeUnwatched: Rule = {
+export const nodeUnwatched = markUnmonitoredRule<ClusterSnapshot>({
   code: "redis-cluster/NodeUnwatched",
   level: "watch",
   find: (snapshot) =>
@@ -177,7 +178,7 @@ export const nodeUnwatched: Rule = {
         facts: { member: nameOf(snapshot, node), id: node.id },
         evidence: [snapshot.leading?.node.nodes.evidence.id ?? ""],
       })),
-};
+});
 
 export const nodePartlyRead = wherePartlyRead<ClusterSnapshot>("redis-cluster/NodePartlyRead", ({ nodes }) =>
   nodes

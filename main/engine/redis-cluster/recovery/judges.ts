@@ -24,6 +24,7 @@ import {
   type ClusterSnapshot,
 } from "../snapshot";
 import { countSlots, ownersOf, showRanges, slotCount, type SlotRange } from "../topology";
+import { listSilentReplicas } from "../../shared/redis-server/replica-health";
 
 interface OfCopy extends OfMember {
   readonly master: string;
@@ -148,7 +149,16 @@ export function tooFarBehind(now: ClusterSnapshot, member: string, allowedBytes:
   const node = nodeIn(now, member);
   const bytes = node === null ? null : numberOf(lagBytes(now, node));
   if (bytes === null) return sentence("redis-cluster/lag-unknown", { member });
-  return bytes > allowedBytes ? sentence("redis-cluster/too-far-behind", { member, bytes, allowedBytes }) : null;
+  if (bytes > allowedBytes) return sentence("redis-cluster/too-far-behind", { member, bytes, allowedBytes });
+  // The master would pause its clients for ten seconds while it waits for a replica that receives nothing.
+  const own = node?.own;
+  const master = nodeById(now, own?.masterId ?? "");
+  const silent = (master === null ? [] : listSilentReplicas(master)).find(
+    ({ host, port }) => host === own?.host && port === own.port,
+  );
+  return silent === undefined
+    ? null
+    : sentence("redis-cluster/replica-silent", { member, silentMs: silent.lagSeconds * 1000 });
 }
 
 /**

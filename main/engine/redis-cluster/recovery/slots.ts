@@ -2,12 +2,13 @@ import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { Condition, Effect, RecoveryAction, Step } from "../../engine";
 import type { RedisCall } from "../../../probe/probe";
 import { isUndetermined, infoOf, namesOf } from "../../shared/redis-server/server";
-import { loginOf } from "../../shared/redis-server/settings";
+import { controlOfServer, loginOf } from "../../shared/redis-server/settings";
 import { nothingToDo } from "../../shared/member-process";
 import { movesFor, steady, wholeCluster, type Evened, type SlotMove } from "../balance";
 import { claimants, contested, nodeIn, unowned, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { countSlots, showRanges, type SlotRange } from "../topology";
 import { holds, lacksRoom, mastersServe, openSlots } from "./judges";
+import { findContainer, toolCommand } from "../../shared/control/container";
 
 const callMs = 15_000;
 const fixMs = 600_000;
@@ -28,11 +29,12 @@ function manager(node: ClusterNode, ...words: readonly string[]): Extract<Effect
   // It runs on the host, where files of this desktop are not; who the servers are it is told by their addresses.
   const files = tls && certFile.startsWith("host:") ? ["--cert", certFile.slice(5), "--key", keyFile.slice(5)] : [];
   const secured = tls ? ["--tls", "--insecure", ...files] : [];
+  const program = `${programDirectory}/${infoOf(node)?.product === "Valkey" ? "valkey-cli" : "redis-cli"}`;
+  const argv = [program, ...secured, "--cluster", verb, address, ...rest, "--cluster-yes"] as const;
+  const control = controlOfServer(node.site);
   return {
     kind: "run",
-    command: {
-      argv: [`${programDirectory}/redis-cli`, ...secured, "--cluster", verb, address, ...rest, "--cluster-yes"],
-    },
+    command: findContainer(control) === null ? { argv } : toolCommand(control, "", argv, "running"),
   };
 }
 

@@ -1,7 +1,8 @@
 import { sentence } from "../../../../contract/sentence";
 import type { Detection } from "../../engine";
 import { numberOf } from "../../shared/figure-of";
-import { isCopying, lastHeardFacts, linkDownFacts, memberSubject } from "../../shared/redis-server/health";
+import { memberSubject } from "../../shared/redis-server/health";
+import { detectLag, detectLinkDown } from "../../shared/redis-server/replica-health";
 import { isUndetermined, namesOf, replicationOf } from "../../shared/redis-server/server";
 import { lagBytes } from "../members";
 import {
@@ -15,10 +16,6 @@ import {
   type SentinelSnapshot,
 } from "../snapshot";
 import { cluster, type Rule } from "./master";
-
-const lagWatchShare = 0.1;
-
-const lagWatchSeconds = 10;
 
 function eachReplica(
   see: (server: DataServer, snapshot: SentinelSnapshot) => Omit<Detection, "subject" | "evidence"> | null,
@@ -51,35 +48,15 @@ export const replicaAstray: Rule = {
 export const replicaLinkDown: Rule = {
   code: "redis-sentinel/ReplicaLinkDown",
   level: "degraded",
-  find: eachReplica((server, snapshot) => {
-    const replication = replicationOf(server);
-    if (replication?.role !== "replica" || replication.isLinkUp || isCopying(replication)) return null;
-    const facts = {
-      member: server.member,
-      master: nameAt(snapshot, sourceOf(server) ?? "?"),
-      ...linkDownFacts("redis-sentinel", replication),
-    };
-    return { facts };
-  }),
+  find: eachReplica((server, snapshot) =>
+    detectLinkDown("redis-sentinel", server, nameAt(snapshot, sourceOf(server) ?? "?")),
+  ),
 };
 
 export const replicaLagging: Rule = {
   code: "redis-sentinel/ReplicaLagging",
   level: "watch",
-  find: eachReplica((server, snapshot) => {
-    const replication = replicationOf(server);
-    const bytes = numberOf(lagBytes(snapshot, server));
-    if (replication?.role !== "replica" || bytes === null) return null;
-    const isSilent = replication.isLinkUp && (replication.lastHeardSeconds ?? 0) > lagWatchSeconds;
-    if (bytes <= replication.backlogBytes * lagWatchShare && !isSilent) return null;
-    const facts = {
-      member: server.member,
-      lagBytes: bytes,
-      backlogBytes: replication.backlogBytes,
-      ...lastHeardFacts("redis-sentinel", replication),
-    };
-    return { facts, level: bytes > replication.backlogBytes ? "degraded" : "watch" };
-  }),
+  find: eachReplica((server, snapshot) => detectLag("redis-sentinel", server, numberOf(lagBytes(snapshot, server)))),
 };
 
 function hasLostLink(server: DataServer): boolean {

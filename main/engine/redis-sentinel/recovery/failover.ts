@@ -18,6 +18,7 @@ import {
   type SentinelSnapshot,
 } from "../snapshot";
 import {
+  checkAcknowledged,
   disagreement,
   holds,
   noGoodReplica,
@@ -28,13 +29,15 @@ import {
   votesAreThere,
 } from "./judges";
 import { wordsOf } from "./replica";
+import { canPauseWrites } from "../../shared/redis-server/version";
+import { planDownAfterChange } from "./down-after";
 
 /** What the replica to be promoted may be behind; it does not wait for the rest. */
 const lagAllowedBytes = 1 << 20;
 /** The old master is told to be a replica some ten seconds after the new one is one; a whole copy may follow. */
 const takesMs = 60_000;
 /** The longest that the master's writes wait in all, whatever becomes of this desktop and of the master's host. */
-const holdMs = 30_000;
+const holdMs = 25_000;
 /** Without new writes a replica has the rest within a moment, or the failover does not happen. */
 const catchUpMs = 10_000;
 /** While writes are still held back, and will be for as long as a promotion takes. */
@@ -43,13 +46,13 @@ const beginsWithinMs = 8_000;
 /**
  * Lets a sentinel move the master's role away from where it is; which replica gets it, the sentinel chooses by priority and offset. It waits for
  * none of them, and tells the old master to be a replica some ten seconds later: so writes are held back before, and the old master is told at
- * once. It ends the pause by itself, whatever becomes of this desktop; a sentinel's own connection waits with the writes, so it must be short.
+ * once. It ends the pause by itself, whatever becomes of this desktop.
  */
 export const failover: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/failover",
   risk: "R2",
   answers: [],
-  verifyWithinMs: 60_000,
+  verifyWithinMs: 120_000,
   objections: (snapshot) => {
     const master = soleMaster(snapshot);
     if (master === null) return [sentence("redis-sentinel/no-sole-master")];
@@ -58,6 +61,7 @@ export const failover: RecoveryAction<SentinelSnapshot> = {
       notCalm(snapshot),
       noGoodReplica(snapshot, lagAllowedBytes),
       unseenCandidate(snapshot),
+      checkAcknowledged(snapshot),
     ].filter((reason) => reason !== null);
   },
   targets: (snapshot) =>
@@ -67,10 +71,16 @@ export const failover: RecoveryAction<SentinelSnapshot> = {
     const asked = master === null ? null : (sentinelOn(snapshot, master.node) ?? elsewhere(snapshot, master.node));
     if (master === null || master.member !== target || asked === null || snapshot.told === null) return nothingToDo;
     const done = [holds.movedOn({ member: target, configEpoch: snapshot.told.configEpoch }), holds.demoted(target)];
-    const isSafe = [holds.soleMaster(target), holds.agree(target), holds.calm(), holds.candidatesSeen()];
+    const isSafe = [
+      holds.soleMaster(target),
+      holds.agree(target),
+      holds.calm(),
+      holds.candidatesSeen(),
+      holds.acknowledged(),
+    ];
     const rest = { assumptions: [holds.soleMaster(target), holds.agree(target)], goal: done };
     const next = likeliest(snapshot);
-    if (next === null || !canHoldWrites(master))
+    if (next === null || !canPauseWrites(master))
       return {
         steps: [
           {
@@ -88,15 +98,18 @@ export const failover: RecoveryAction<SentinelSnapshot> = {
     const step = failoverStep(asked);
     // A pause that begins anew in the last moment of the one before adds to it.
     const firstHoldMs = isBeside ? catchUpMs : holdMs;
+    const downAfter = planDownAfterChange(snapshot, asked, holdMs, isSafe);
     return {
+      objections: downAfter.objections,
       steps: [
+        ...downAfter.raise,
         {
           title: sentence("redis-sentinel/step.hold", { member: target, holdMs: firstHoldMs }),
           node: master.node,
           effect: pauseCall(master, firstHoldMs),
           changes: true,
           deadlineMs: catchUpMs,
-          preconditions: [...isSafe, holds.goodReplica({ allowedBytes: lagAllowedBytes })],
+          preconditions: [...isSafe, downAfter.isPatient, holds.goodReplica({ allowedBytes: lagAllowedBytes })],
           postconditions: [all],
           takesBack: true,
           undo: {
@@ -105,7 +118,7 @@ export const failover: RecoveryAction<SentinelSnapshot> = {
             node: master.node,
             effect: pauseCall(master, 0),
             deadlineMs: catchUpMs,
-            preconditions: [],
+            preconditions: [holds.mayResume(target)],
             // Redis tells nobody whether it holds writes back.
             postconditions: [],
           },
@@ -128,21 +141,17 @@ export const failover: RecoveryAction<SentinelSnapshot> = {
           changes: true,
           deadlineMs: takesMs,
           preconditions: [holds.anotherMaster(target)],
-          postconditions: done,
+          // The goal waits for the rest, so that a slow resync does not delay the restore.
+          postconditions: [holds.replaced(target)],
           undo: { kind: "none", reason: sentence("redis-sentinel/no-undo.promoted") },
         },
+        ...downAfter.restore,
       ],
-      warnings: [sentence("redis-sentinel/warning.writes-held", { master: target, holdMs })],
+      warnings: [sentence("redis-sentinel/warning.writes-held", { master: target, holdMs }), ...downAfter.warnings],
       ...rest,
     };
   },
 };
-
-/** Writes alone can be held back since 6.2; before, a pause stops the sentinels' questions too. */
-function canHoldWrites(master: DataServer): boolean {
-  const [major = 0, minor = 0] = (infoOf(master)?.version ?? "").split(".").map(Number);
-  return major > 6 || (major === 6 && minor >= 2);
-}
 
 function pauseCall(master: DataServer, forMs: number): RedisCall {
   const command = ["CLIENT", ...(forMs === 0 ? ["UNPAUSE"] : ["PAUSE", String(forMs), "WRITE"])] as const;

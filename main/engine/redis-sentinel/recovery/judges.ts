@@ -20,6 +20,8 @@ import {
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
+import { formatAddress } from "../../shared/redis-server/address";
+import { listSilentReplicas } from "../../shared/redis-server/replica-health";
 
 interface OfAllowed {
   readonly allowedBytes: number;
@@ -40,6 +42,23 @@ export const {
   anotherMaster: (now, { member }: OfMember) =>
     mastersOf(now).some((one) => one.member !== member) ? null : sentence("redis-sentinel/no-other-master", { member }),
   goodReplica: (now, { allowedBytes }: OfAllowed) => noGoodReplica(now, allowedBytes),
+  acknowledged: (now) => checkAcknowledged(now),
+  patient: (now, { neededMs }: { readonly neededMs: number }) => {
+    const hasty = watchingSentinels(now).find(
+      ({ master }) => master.kind === "value" && master.value.downAfterMs < neededMs,
+    );
+    return hasty === undefined ? null : sentence("redis-sentinel/down-after-differs", { member: hasty.member });
+  },
+  downAfter: (now, { member, ms }: OfMember & { readonly ms: string }) => {
+    const master = sentinelIn(now, member)?.master;
+    return master?.kind === "value" && String(master.value.downAfterMs) === ms
+      ? null
+      : sentence("redis-sentinel/down-after-differs", { member });
+  },
+  mayResume: (now, { member }: OfMember) =>
+    replicasOf(now).some((replica) => replica.member === member)
+      ? null
+      : (notSoleMaster(now, member) ?? disagreement(now, member) ?? notCalm(now)),
   promotable: (now, { member }: OfMember) => {
     const asked = sentinelIn(now, member);
     return asked !== null && wouldPromote(now, asked) ? null : sentence("redis-sentinel/promotes-nobody", { member });
@@ -128,6 +147,26 @@ export function noGoodReplica(now: SentinelSnapshot, allowedBytes: number): Sent
     (one) => priorityOf(one) === lowest && (numberOf(lagBytes(now, one)) ?? Infinity) > allowedBytes,
   );
   return behind.length === 0 ? null : sentence("redis-sentinel/preferred-behind", { members: namesOf(behind) });
+}
+
+/** Sentinel could promote a replica whose link is silently cut, so every replica that it may choose must have acknowledged recently. */
+export function checkAcknowledged(now: SentinelSnapshot): Sentence | null {
+  const master = soleMaster(now);
+  const silent = (master === null ? [] : listSilentReplicas(master)).find((replica) => {
+    const server = dataAt(now, formatAddress(replica));
+    const isChoosable = watchingSentinels(now).some(
+      ({ replicas }) =>
+        replicas.kind !== "value" ||
+        replicas.value.some(({ address, flags }) => isHeard(flags) && dataAt(now, address) === server),
+    );
+    return isChoosable && (server === null || priorityOf(server) !== 0);
+  });
+  return silent === undefined
+    ? null
+    : sentence("redis-sentinel/replica-silent", {
+        member: nameAt(now, formatAddress(silent)),
+        silentMs: silent.lagSeconds * 1000,
+      });
 }
 
 export function priorityOf(one: DataServer): number {

@@ -3,7 +3,7 @@ import type { Reading } from "../../../probe/probe";
 import type { RoutingSettings } from "./settings";
 
 /** Engines in which one server takes all writes. The clients of the other engines find their servers through the protocol. */
-export type RoutedEngine = "postgresql" | "patroni" | "redis-sentinel";
+export type RoutedEngine = "postgresql" | "patroni" | "redis-replication" | "redis-sentinel";
 
 /** What a server says about itself, whichever way the connection came. */
 export interface ServerIdentity {

@@ -1,4 +1,5 @@
 import type { SettingValue } from "../../../../contract/inventory";
+import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { DiscoveryAsk, HostProcess } from "../../engine";
 import { parseInfo, type RedisInfo } from "../../../probe/parse/redis-info";
 import { parsePairs } from "../../../probe/parse/redis-lists";
@@ -8,6 +9,10 @@ import { dialled } from "../loopback";
 import { controlText } from "../service-control";
 import { givenTls, inClearOrTls, tlsOf, type TlsSettings } from "../tls";
 import type { redisServerSettings } from "./settings";
+import { findControl } from "./launch";
+import { replyOf } from "../../../probe/parse/redis-reply";
+import { compareVersion } from "../versions";
+import { dialAddress, findContainer, hostPath } from "../control/container";
 
 /** A server's process with the address that its title tells. */
 export interface FoundServer {
@@ -25,6 +30,9 @@ export interface RedisSpeech extends TlsSettings {
 export const redisProcessNames: readonly string[] = ["redis-server", "valkey-server"];
 export const sentinelProcessNames: readonly string[] = ["redis-sentinel", "valkey-sentinel", ...redisProcessNames];
 
+const childTitle = /^(?:redis|valkey)-(?:rdb|aof|module)-/;
+const titleAddress = /\s-?(\S+):(\d+)(?:\s|$)/;
+
 /**
  * ```
  * /usr/bin/redis-server 0.0.0.0:6379 [cluster]
@@ -38,12 +46,20 @@ export function foundServers(processes: readonly HostProcess[], names: readonly 
     .filter(({ name }) => names.includes(name))
     .flatMap((process): readonly FoundServer[] => {
       const title = process.argv.join(" ");
-      if (/^(?:redis|valkey)-(?:rdb|aof|module)-/.test(title)) return [];
-      const place = /\s-?(\S+):(\d+)(?:\s|$)/.exec(title);
+      if (childTitle.test(title)) return [];
+      const place = titleAddress.exec(title);
       if (place === null) return [];
       const [, host = "", port] = place;
-      return [{ process, host: dialled(host), port: Number(port) }];
+      return [{ process, ...dialAddress(process.service, dialled(host), Number(port)) }];
     });
+}
+
+/** Reports the servers that `foundServers` leaves out: those with only a Unix socket, or with `set-proc-title no`. */
+export function reportUnaddressed(node: string, processes: readonly HostProcess[]): readonly Sentence[] {
+  return processes
+    .filter(({ name }) => sentinelProcessNames.includes(name))
+    .filter(({ argv }) => !childTitle.test(argv.join(" ")) && !titleAddress.test(argv.join(" ")))
+    .map(({ name, pid }) => sentence("redis-replication/no-address", { node, name, pid: String(pid) }));
 }
 
 /** Which server, and how it is spoken to. */
@@ -125,40 +141,63 @@ async function ownCertificate(
     : { certFile: `host:${certFile}`, keyFile: `host:${keyFile}` };
 }
 
-/** Its INFO and what is to be kept of it. Throws what the call throws. */
+export interface InspectedServer {
+  readonly info: RedisInfo;
+  readonly settings: Record<keyof typeof redisServerSettings, SettingValue>;
+  /** The configuration file's path on the host; empty if there is none. */
+  readonly configFile: string;
+  readonly problems: readonly Sentence[];
+}
+
+/** Reads a server's INFO and the settings to store for it. Throws what the call throws. */
 export async function lookAtServer(
+  access: NodeAccess,
   ask: DiscoveryAsk,
   found: FoundServer,
   isSentinel: boolean,
-): Promise<{ readonly info: RedisInfo; readonly settings: Record<keyof typeof redisServerSettings, SettingValue> }> {
+): Promise<InspectedServer> {
   const info = parseInfo(await ask.call(callOf(found, ["INFO"], isSentinel)));
-  const [logFile, dataDirectory, pidFile] = await Promise.all(
-    ["logfile", "dir", "pidfile"].map((name) => configured(ask, found, name, isSentinel)),
+  const [logFile, directory, pidFile] = await Promise.all(
+    ["logfile", "dir", "pidfile"].map((name) => readSetting(ask, found, name, isSentinel)),
   );
   const { process, host, port, speech = { ...givenTls(ask), user: "" } } = found;
   const programDirectory = directoryOf(process.program) || directoryOf(info.executable) || "/usr/bin";
+  const dataDirectory = directory || process.workingDirectory;
+  const { control, problems } = await findControl(access, process, {
+    info,
+    program: `${programDirectory}/${process.name}`,
+    dataDirectory,
+    readSetting: (name) => readSetting(ask, found, name, isSentinel),
+    requiresPassword: () => requiresPassword(ask, found, info),
+  });
+  const toHostPath = (path: string): string => (path === "" ? "" : (hostPath(process.service, path) ?? ""));
+  const isContained = findContainer(process.service) !== null;
   return {
     info,
+    configFile: toHostPath(info.configFile),
+    problems,
     settings: {
       host,
       port,
       ...speech,
       account: process.account,
-      control: controlSetting(process, info, programDirectory),
-      pidFile: pidFile ?? "",
-      logFile: absolute(logFile ?? "", dataDirectory ?? "") || process.outputFile,
-      dataDirectory: dataDirectory || process.workingDirectory,
+      control: control === null ? "" : controlText(control),
+      // A container's PID file has a number from another namespace.
+      pidFile: isContained ? "" : absolute(pidFile ?? "", dataDirectory),
+      logFile: toHostPath(absolute(logFile ?? "", dataDirectory) || process.outputFile),
+      dataDirectory: toHostPath(dataDirectory),
+      hidesProcesses: await hidesProcesses(access),
       programDirectory,
     },
   };
 }
 
 /** Null where it may not be asked: CONFIG can be renamed away or forbidden, and a sentinel keeps another form of it. */
-async function configured(
+export async function readSetting(
   ask: DiscoveryAsk,
   found: FoundServer,
   name: string,
-  isSentinel: boolean,
+  isSentinel = false,
 ): Promise<string | null> {
   try {
     return parsePairs(name, await ask.call(callOf(found, ["CONFIG", "GET", name], isSentinel))).get(name) ?? null;
@@ -169,15 +208,38 @@ async function configured(
   }
 }
 
-/**
- * A server writes its title over its arguments, so nobody can see what it was started with; without a keeper it can be started again
- * only where a configuration file says everything.
- */
-function controlSetting(process: HostProcess, { configFile }: RedisInfo, programDirectory: string): string {
-  if (process.service.kind !== "plain") return controlText(process.service);
-  if (configFile === "") return "";
-  const argv = [`${programDirectory}/${process.name}`, configFile] as const;
-  return controlText({ kind: "plain", argv, workingDirectory: "/" });
+async function hidesProcesses(access: NodeAccess): Promise<boolean> {
+  const argv = ["/bin/sh", "-c", "[ -r /proc/1/comm ] || echo hidden"] as const;
+  return (await access.run({ argv }, { deadlineMs: 10_000, maxBytes: 1 << 10 })).stdout.includes("hidden");
+}
+
+/** The addresses of a host and of its containers. No other host has to be visited for them. */
+export async function listLocalAddresses(ask: DiscoveryAsk): Promise<readonly string[]> {
+  const containers = (await ask.processes()).flatMap(({ service }) => findContainer(service)?.address ?? []);
+  return [...ask.addresses, ...containers];
+}
+
+/** ACL GETUSER returns only hashes. Redis 5 has no users, so its `requirepass` is the password that this session already sent. */
+async function requiresPassword(
+  ask: DiscoveryAsk,
+  found: FoundServer,
+  { version }: RedisInfo,
+): Promise<boolean | null> {
+  if ((compareVersion(version, "6") ?? 0) < 0) return ((await readSetting(ask, found, "requirepass")) ?? "") !== "";
+  const user = await askOptionally(async () =>
+    replyOf("ACL GETUSER", await ask.call(callOf(found, ["ACL", "GETUSER", "default"]))),
+  );
+  return user === null ? null : !JSON.stringify(user).includes('"nopass"');
+}
+
+/** Null if a server refuses an optional query, or cannot be reached from this host. Recoveries check again and refuse if they must. */
+export async function askOptionally<T>(query: () => Promise<T>): Promise<T | null> {
+  try {
+    return await query();
+  } catch (error) {
+    if (error instanceof TypeError || !(error instanceof Error)) throw error;
+    return null;
+  }
 }
 
 function absolute(file: string, directory: string): string {

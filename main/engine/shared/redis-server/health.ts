@@ -131,7 +131,7 @@ export function isCopying({ isLinkUp, isSyncing }: Replica): boolean {
  * With an error here a master refuses writes (MISCONF), as long as `stop-writes-on-bgsave-error` stands and it is told to save at all. A cache
  * that saves nothing has such an error too, from a fork for a replica.
  */
-function persistenceFails(engine: string, server: RedisServer): Seen | null {
+export function persistenceFails(engine: string, server: RedisServer): Seen | null {
   const told = infoOf(server)?.persistence ?? null;
   if (told === null) return null;
   const failing = [
@@ -161,7 +161,7 @@ function persistenceFails(engine: string, server: RedisServer): Seen | null {
  * are fewer (NOREPLICAS). It tells the count only where both are set, so that none at all are always too few. Where it hears some, and how
  * many it asks for may not be read with this login, or was read before it was set, that is no sign of refused writes.
  */
-function writesRefused(server: RedisServer): Seen | null {
+export function writesRefused(server: RedisServer): Seen | null {
   const replication = replicationOf(server);
   if (replication?.role !== "master" || replication.goodReplicaCount === null) return null;
   const { replicasNeeded } = server;

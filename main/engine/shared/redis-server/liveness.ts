@@ -1,9 +1,14 @@
 import { sentence } from "../../../../contract/sentence";
-import { NotThere, ParseError, type Probe } from "../../../probe/probe";
+import { NotThere, ParseError, type Ask, type Probe } from "../../../probe/probe";
 import { quote } from "../../../ssh/quote";
 import { activityScript, parseActivity, type Activity } from "../process-activity";
 import type { Liveness } from "../process-liveness";
-import { controlOfServer, type RedisServerSite } from "./settings";
+import { controlOfServer, findOwnPort, type RedisServerSite } from "./settings";
+import { findContainer } from "../control/container";
+import { ownsProcessScript } from "../control/identity";
+
+/** NSpid lists one number for each PID namespace that the process is in. */
+const isOnHostScript = `{ inner=; while read -r field _ inner; do [ "$field" = NSpid: ] && break; inner=; done <"$d/status"; [ -z "$inner" ]; }`;
 
 /**
  * Leaves the stat line of the process that serves the port in `found`. Builtins only. The process named by the pid file is looked at first, so that all others are only where something is wrong. A server
@@ -12,24 +17,29 @@ import { controlOfServer, type RedisServerSite } from "./settings";
  * asked at the wrong one.
  */
 function searchScript(site: RedisServerSite): string {
-  const { pidFile, port } = site.settings;
+  const { pidFile } = site.settings;
+  const port = findOwnPort(site);
   const control = controlOfServer(site);
-  const unit = control?.kind === "systemd" ? quote([control.unit]) : null;
-  const isOfUnit =
-    unit === null
-      ? ":"
-      : `while read -r group; do case $group in */${unit}|*/${unit}/*) elsewhere=1 ;; esac; done <"$d/cgroup"`;
+  const owns = ownsProcessScript(control, "$d");
+  // Containers on a bridge network can all use the same port, which a hand-started server on the host may use too.
+  const filter =
+    findContainer(control) !== null
+      ? (owns ?? ":")
+      : control?.kind === "plain" && control.environment !== undefined
+        ? isOnHostScript
+        : ":";
   return `f=${quote([pidFile])} found= unclear= elsewhere= p=
 [ -n "$f" ] && [ -r "$f" ] && read -r p <"$f"
 for d in "/proc/\${p:-none}" /proc/[0-9]*; do
  name=; [ -r "$d/comm" ] && read -r name <"$d/comm"
  case $name in redis-server|redis-sentinel|valkey-server|valkey-sentinel) ;; *) continue ;; esac
  line=; read -r line <"$d/stat"; case \${line##*) } in ''|[ZX]*) continue ;; esac
+ ${filter} || continue
  title=; read -r title <"$d/cmdline"
  case $title in *redis-rdb-*|*redis-aof-*|*redis-module-*|*valkey-rdb-*|*valkey-aof-*|*valkey-module-*) ;;
  *:${port}|*:${port}" "*) found=$line; break ;;
  *:[0-9]*) [ "$d" = "/proc/$p" ] && elsewhere=1
-  ${isOfUnit} ;;
+  ${owns ?? "false"} && elsewhere=1 ;;
  *) unclear=1 ;; esac
 done 2>/dev/null`;
 }
@@ -63,11 +73,15 @@ export function parseLiveness(text: string): Liveness {
 }
 
 export function livenessProbe(site: RedisServerSite): Probe<Liveness> {
-  return { ask: { kind: "read", script: livenessScript(site) }, parse: parseLiveness };
+  return { ask: buildRead(site, livenessScript(site)), parse: parseLiveness };
 }
 
 export function serverActivityProbe(site: RedisServerSite): Probe<Activity> {
   const script = `${searchScript(site)}
-[ -z "$found" ] || ${activityScript('"${found%% *}"', site.settings.port)}`;
-  return { ask: { kind: "read", script }, parse: parseActivity, asked: "when-silent" };
+[ -z "$found" ] || ${activityScript('"${found%% *}"', findOwnPort(site))}`;
+  return { ask: buildRead(site, script), parse: parseActivity, asked: "when-silent" };
+}
+
+function buildRead({ settings }: RedisServerSite, script: string): Ask {
+  return { kind: "read", script, ...(settings.hidesProcesses && { runAs: "root" }) };
 }

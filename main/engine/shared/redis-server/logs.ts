@@ -1,15 +1,12 @@
 import type { Level } from "../../../../contract/health";
 import type { LogPattern, LogSource } from "../../engine";
-import { controlOfServer, type RedisServerSite } from "./settings";
+import { controlLogSources } from "../control/logs";
+import type { RedisServerSite } from "./settings";
 
 /** Its own file first; a server without one writes to what keeps it. */
 export function serverLogSources(site: RedisServerSite): readonly LogSource[] {
-  const { logFile } = site.settings;
-  const control = controlOfServer(site);
-  return [
-    ...(logFile === "" ? [] : [{ kind: "file", path: logFile } as const]),
-    ...(control?.kind === "systemd" ? [{ kind: "journal", unit: control.unit } as const] : []),
-  ];
+  const { logFile, control } = site.settings;
+  return [...(logFile === "" ? [] : [{ kind: "file", path: logFile } as const]), ...controlLogSources(control)];
 }
 
 const months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
@@ -39,15 +36,15 @@ export function serverPatterns(engine: string): readonly LogPattern[] {
     of(
       "full-copy",
       "watch",
-      /Full resync (?:from master|requested by replica)|Unable to partial resync|Partial resynchronization not accepted/,
+      /Full resync (?:from master|from primary|requested by replica)|Unable to partial resync|Partial resynchronization not accepted/,
     ),
     {
       ...of(
         "link-lost",
         "watch",
-        /Connection with (?:master|replica) .*lost|Connection with master lost|MASTER timeout: no data nor PING/,
+        /Connection with (?:master|primary|replica) .*lost|(?:MASTER|PRIMARY) timeout: no data nor PING/,
       ),
-      noticesLoss: /with master|MASTER timeout/,
+      noticesLoss: /with (?:master|primary)|(?:MASTER|PRIMARY) timeout/,
     },
     of(
       "save-fails",

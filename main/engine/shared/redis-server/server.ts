@@ -13,7 +13,7 @@ import { livenessProbe, serverActivityProbe } from "./liveness";
 import { loginOf, type RedisServerSite } from "./settings";
 
 /** The engines whose members are Redis servers. */
-export type RedisEngine = "redis-cluster" | "redis-sentinel";
+export type RedisEngine = "redis-cluster" | "redis-replication" | "redis-sentinel";
 
 /** What a server is now. */
 export type Standing = { readonly kind: "serving"; readonly info: RedisInfo } | NotServing;

@@ -1,0 +1,121 @@
+import type { RedisReplication } from "../../probe/parse/redis-info";
+import { parseClients } from "../../probe/parse/redis-lists";
+import type { NodeAccess } from "../../ssh/access";
+import type { Discovered, Discovery, DiscoveryAsk } from "../engine";
+import { foundTogether } from "../shared/found-together";
+import { isLoopback } from "../shared/loopback";
+import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
+import {
+  askOptionally,
+  callOf,
+  foundServers,
+  listLocalAddresses,
+  lookAtServer,
+  readSetting,
+  redisProcessNames,
+  spokenTo,
+  type FoundServer,
+} from "../shared/redis-server/discovery";
+import { findSentinelManaged } from "../shared/redis-server/upstream";
+import { fenceAddress, getMasterAddress } from "./snapshot";
+
+const nothing: Discovered = { members: [], peers: [], problems: [] };
+
+/** Finds the servers that belong to neither a Redis Cluster nor a Sentinel deployment. */
+export const replicationDiscovery: Discovery = {
+  processNames: redisProcessNames,
+  look: async (access, ask) => {
+    const servers = foundServers(await ask.processes(), redisProcessNames).filter(
+      ({ process }) => !/\[(?:cluster|sentinel)\]/.test(process.argv.join(" ")),
+    );
+    return foundTogether(await Promise.all(servers.map((server) => inspectServer(access, ask, server))));
+  },
+};
+
+async function inspectServer(access: NodeAccess, ask: DiscoveryAsk, server: FoundServer): Promise<Discovered> {
+  // Sentinel's discovery reports a server that cannot be queried, so that the problem appears once.
+  const found = await askOptionally(() => spokenTo(access, ask, server, false));
+  if (found === null) return nothing;
+  try {
+    const { info, settings, configFile, problems } = await lookAtServer(access, ask, found, false);
+    const { replication } = info;
+    if (info.mode !== "standalone" || replication === null) return nothing;
+    if ((await findSentinelManaged(ask, { place: found, info })) !== null) return nothing;
+    const resolved = await resolveMaster(ask, found, replication);
+    const configured = replication.role === "replica" ? [getMasterAddress(replication)] : [];
+    const masters = (resolved === null ? configured : [resolved]).filter(({ port }) => port !== fenceAddress.port);
+    const related = [...masters, ...replication.replicas];
+    const announced = await findAnnouncedAddress(ask, found, related);
+    const own = [announced, ...[ask.address, access.node, "127.0.0.1"].map((host) => ({ host, port: found.port }))];
+    const local = await listLocalAddresses(ask);
+    const isBridgeAddress = (host: string): boolean => local.includes(host) && !ask.addresses.includes(host);
+    const toKey = ({ host, port }: Address): string =>
+      isLoopback(host)
+        ? `${access.node} loopback:${port}`
+        : `${isBridgeAddress(host) ? access.node : ""} ${host}:${port}`;
+    const [name] = configured.map(formatAddress);
+    return {
+      members: [
+        {
+          // Behind NAT the address that a master lists for a replica may be another server's, so it is no key.
+          clusterKeys: [replication.replicationId, ...[...own, ...masters].map(toKey)],
+          clusterName: info.product.toLowerCase(),
+          member: {
+            node: access.node,
+            settings: {
+              ...settings,
+              announced: formatAddress(announced),
+              addresses: ask.addresses.join(" "),
+              configFile,
+              resolvedMaster: resolved === null ? "" : `${name ?? ""}=${formatAddress(resolved)}`,
+            },
+          },
+        },
+      ],
+      peers: [...new Set(related.map(({ host }) => host))]
+        .filter((host) => !isLoopback(host) && !local.includes(host))
+        .map((host) => ({ names: [host] })),
+      problems,
+    };
+  } catch (error) {
+    return { ...nothing, problems: [ask.reasonOf(error)] };
+  }
+}
+
+/** The address behind the master's host name, from the replica's own connection. Null if the master is configured by address. */
+async function resolveMaster(
+  ask: DiscoveryAsk,
+  found: FoundServer,
+  replication: RedisReplication,
+): Promise<Address | null> {
+  if (replication.role !== "replica" || /^[\d.]+$|:/.test(replication.masterHost)) return null;
+  const clients = await askOptionally(async () =>
+    parseClients(await ask.call(callOf(found, ["CLIENT", "LIST", "TYPE", "master"]))),
+  );
+  const [link] = clients ?? [];
+  return link === undefined ? null : parseAddress(link.address);
+}
+
+/** Prefers what the server announces, then the address that it is bound to, then the host's address that is nearest to its peers. */
+async function findAnnouncedAddress(
+  ask: DiscoveryAsk,
+  found: FoundServer,
+  related: readonly Address[],
+): Promise<Address> {
+  const host = await readSetting(ask, found, "replica-announce-ip");
+  const port = Number(await readSetting(ask, found, "replica-announce-port")) || found.port;
+  if (host !== null && host !== "") return { host, port };
+  if (!isLoopback(found.host)) return { host: found.host, port };
+  const remote = related.find((peer) => !isLoopback(peer.host));
+  if (remote === undefined) return { host: related.length > 0 ? found.host : ask.address, port };
+  const [nearest = ask.address] = [ask.address, ...ask.addresses].toSorted(
+    (one, other) => countSharedParts(other, remote.host) - countSharedParts(one, remote.host),
+  );
+  return { host: nearest, port };
+}
+
+function countSharedParts(one: string, other: string): number {
+  const parts = other.split(/[.:]/);
+  const firstDifferent = one.split(/[.:]/).findIndex((part, index) => part !== parts[index]);
+  return firstDifferent < 0 ? parts.length : firstDifferent;
+}

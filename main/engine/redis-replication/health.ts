@@ -1,0 +1,180 @@
+import { sentence } from "../../../contract/sentence";
+import type { Detection, HealthRule } from "../engine";
+import { numberOf } from "../shared/figure-of";
+import { formatAddress } from "../shared/redis-server/address";
+import { memberSubject, serverRules } from "../shared/redis-server/health";
+import { detectLag, detectLinkDown } from "../shared/redis-server/replica-health";
+import { evidenceOf, infoOf, isGone, isUndetermined, namesOf, replicationOf } from "../shared/redis-server/server";
+import { listSuccessors } from "./candidates";
+import {
+  findSoleMaster,
+  findSource,
+  getReplicaState,
+  isDownstream,
+  isFenced,
+  listFollowers,
+  listMasters,
+  listReplicas,
+  matchAddress,
+  measureLag,
+  nameSource,
+  type ReplicationSnapshot,
+  type Server,
+} from "./snapshot";
+import { createUnmonitoredRule } from "../shared/unmonitored";
+
+type Rule = HealthRule<ReplicationSnapshot>;
+type Detect = (server: Server, snapshot: ReplicationSnapshot) => Omit<Detection, "subject" | "evidence"> | null;
+
+function checkEachServer(detect: Detect): (snapshot: ReplicationSnapshot) => readonly Detection[] {
+  return (snapshot) =>
+    snapshot.servers.flatMap((server) => {
+      const detected = detect(server, snapshot);
+      return detected === null
+        ? []
+        : [{ subject: memberSubject(server), evidence: [server.info.evidence.id], ...detected }];
+    });
+}
+
+/** Addresses that replicas follow and that belong to no monitored server. */
+export function listUnmonitoredMasters(snapshot: ReplicationSnapshot): readonly string[] {
+  const orphans = listReplicas(snapshot).filter((one) => !isFenced(one) && findSource(snapshot, one) === null);
+  return [...new Set(orphans.map((replica) => nameSource(snapshot, replica)))];
+}
+
+/** Behind NAT a replica is listed under an address that is not its own, so only a surplus of listed replicas counts. */
+export function listUnmonitoredReplicas(snapshot: ReplicationSnapshot, source: Server): readonly string[] {
+  const listed = replicationOf(source)?.replicas ?? [];
+  const matched = listed.map((replica) => matchAddress(snapshot.servers, source.site, replica));
+  const unmatched = listed.filter((_, index) => matched[index] === null);
+  const unlisted = listFollowers(snapshot, source).filter((follower) => {
+    const state = getReplicaState(follower);
+    return !matched.includes(follower) && (state?.isLinkUp === true || state?.isSyncing === true);
+  });
+  return unmatched.length > unlisted.length ? unmatched.map(formatAddress) : [];
+}
+
+const noMaster: Rule = {
+  code: "redis-replication/NoMaster",
+  level: "critical",
+  explains: ["redis-replication/NodeStopped", "redis-replication/NodeHung", "redis-replication/ReplicaLinkDown"],
+  find: (snapshot) => {
+    const { servers } = snapshot;
+    if (listMasters(snapshot).length > 0) return [];
+    const unread = [...servers.filter(isUndetermined).map(({ member }) => member), ...listUnmonitoredMasters(snapshot)];
+    return [
+      {
+        subject: { kind: "cluster" },
+        facts: { down: namesOf(servers.filter(isGone)) },
+        evidence: servers.flatMap(evidenceOf),
+        ...(unread.length > 0 && {
+          cannotTell: sentence("redis-replication/not-all-seen", { members: unread.join(", ") }),
+        }),
+      },
+    ];
+  },
+};
+
+const severalMasters: Rule = {
+  code: "redis-replication/SeveralMasters",
+  level: "critical",
+  find: (snapshot) => {
+    const masters = listMasters(snapshot);
+    if (masters.length < 2) return [];
+    const evidence = masters.map(({ info }) => info.evidence.id);
+    return [{ subject: { kind: "cluster" }, facts: { members: namesOf(masters) }, evidence }];
+  },
+};
+
+const noCandidate: Rule = {
+  code: "redis-replication/NoCandidate",
+  level: "watch",
+  find: (snapshot) => {
+    const master = findSoleMaster(snapshot);
+    const replicas = listReplicas(snapshot);
+    // Replicas that are down or disconnected have findings of their own.
+    const areAllExcluded =
+      replicas.length === snapshot.servers.length - 1 && replicas.every((one) => getReplicaState(one)?.priority === 0);
+    if (master === null || replicas.length === 0 || !areAllExcluded || listSuccessors(snapshot).length > 0) return [];
+    const evidence = replicas.map(({ info }) => info.evidence.id);
+    return [{ subject: { kind: "cluster" }, facts: { master: master.member }, evidence }];
+  },
+};
+
+const memberNotMonitored = createUnmonitoredRule<ReplicationSnapshot>((snapshot) => {
+  const evidence = snapshot.servers.map(({ info }) => info.evidence.id);
+  const replicas = snapshot.servers.flatMap((server) => listUnmonitoredReplicas(snapshot, server));
+  const addresses = new Set([...listUnmonitoredMasters(snapshot), ...replicas]);
+  return [...addresses].map((address) => ({ name: address, address, evidence }));
+});
+
+const detectAstray: Detect = (server, snapshot) => {
+  const master = findSoleMaster(snapshot);
+  const state = getReplicaState(server);
+  if (master === null || state === null || isFenced(server) || isDownstream(snapshot, server, master)) return null;
+  const source = findSource(snapshot, server);
+  // An unread source may be a healthy part of a cascade.
+  if (source !== null && isUndetermined(source) && state.isLinkUp) return null;
+  return { facts: { member: server.member, source: nameSource(snapshot, server), master: master.member } };
+};
+
+const detectUnsavedMaster: Detect = (server) => {
+  const replication = replicationOf(server);
+  const isSnapshotOff = server.saving?.kind === "value" && server.saving.value.isOff;
+  const isAppendOnly = infoOf(server)?.persistence?.usesAppendOnlyFile === true;
+  return replication?.role === "master" && replication.replicas.length > 0 && isSnapshotOff && !isAppendOnly
+    ? { facts: { member: server.member } }
+    : null;
+};
+
+export const replicationHealth: readonly Rule[] = [
+  noMaster,
+  severalMasters,
+  {
+    code: "redis-replication/ReplicaAstray",
+    level: "degraded",
+    explains: ["redis-replication/ReplicaLinkDown"],
+    find: checkEachServer(detectAstray),
+  },
+  {
+    code: "redis-replication/ServerFenced",
+    level: "degraded",
+    find: checkEachServer((server) => (isFenced(server) ? { facts: { member: server.member } } : null)),
+  },
+  {
+    code: "redis-replication/ReplicaLinkDown",
+    level: "degraded",
+    find: checkEachServer((server, snapshot) =>
+      isFenced(server) ? null : detectLinkDown("redis-replication", server, nameSource(snapshot, server)),
+    ),
+  },
+  {
+    code: "redis-replication/ReplicaLagging",
+    level: "watch",
+    find: checkEachServer((server, snapshot) =>
+      detectLag("redis-replication", server, numberOf(measureLag(snapshot, server))),
+    ),
+  },
+  {
+    code: "redis-replication/SwitchoverPending",
+    level: "critical",
+    find: checkEachServer((server) => {
+      // FAILOVER normally takes milliseconds, so it counts only if the previous poll saw it too.
+      const states = [replicationOf(server), server.before?.info.replication];
+      return states.every((state) => state?.isFailingOver === true) ? { facts: { member: server.member } } : null;
+    }),
+  },
+  memberNotMonitored,
+  {
+    code: "redis-replication/ManagedBySentinel",
+    level: "watch",
+    find: checkEachServer(({ member, sentinelCount }) =>
+      sentinelCount.kind === "value" && sentinelCount.value > 0
+        ? { facts: { member, count: sentinelCount.value } }
+        : null,
+    ),
+  },
+  { code: "redis-replication/MasterWithoutPersistence", level: "watch", find: checkEachServer(detectUnsavedMaster) },
+  noCandidate,
+  ...serverRules<ReplicationSnapshot>("redis-replication", ({ servers }) => servers),
+];

@@ -1,0 +1,25 @@
+import type { EngineLogs } from "../engine";
+import { serverLogSources, serverPatterns, timeOfServerLine } from "../shared/redis-server/logs";
+import type { replicationSettings } from "./settings";
+
+/** Valkey 8 and later write "PRIMARY" where Redis writes "MASTER". */
+export const replicationLogs: EngineLogs<typeof replicationSettings> = {
+  sources: serverLogSources,
+  timeOf: timeOfServerLine,
+  patterns: [
+    { code: "redis-replication/log.promoted", level: "watch", pattern: /(?:MASTER|PRIMARY) MODE enabled/ },
+    { code: "redis-replication/log.repointed", level: "watch", pattern: /REPLICAOF \S+ enabled/ },
+    {
+      code: "redis-replication/log.switchover-aborted",
+      level: "degraded",
+      pattern: /FAILOVER to [^\n]{1,300} aborted/,
+    },
+    {
+      code: "redis-replication/log.login-rejected",
+      level: "degraded",
+      pattern: /Unable to AUTH to (?:MASTER|PRIMARY)|reply to PSYNC from (?:master|primary): -NOAUTH/,
+    },
+    { code: "redis-replication/log.rewrite-failed", level: "degraded", pattern: /CONFIG REWRITE failed/ },
+    ...serverPatterns("redis-replication"),
+  ],
+};

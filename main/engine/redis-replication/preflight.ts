@@ -1,0 +1,63 @@
+import { sentence } from "../../../contract/sentence";
+import type { RedisReplication } from "../../probe/parse/redis-info";
+import { alterReading, type PreflightSupport } from "../shared/preflight";
+import { infoOf } from "../shared/redis-server/server";
+import { rankCandidates } from "./candidates";
+import { findSoleMaster, getReplicaState, listFollowers, type ReplicationSnapshot } from "./snapshot";
+
+const start = "redis-replication/start-server";
+
+export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
+  routine: ["redis-replication/switchover", "redis-replication/restart-server", "redis-replication/rolling-restart"],
+  roleObjections: ["redis-replication/switch-over-first"],
+  outages: (simulator) => {
+    const { now } = simulator;
+    const master = findSoleMaster(now);
+    // A master with replicas is replaced, not started.
+    const starts = now.servers
+      .filter((server) => server !== master || now.servers.length === 1)
+      .map(({ member }) => ({
+        scenario: sentence("discover/scenario.member-down"),
+        snapshot: simulator.kill([member]),
+        recoveries: [{ action: start, targets: [member] }],
+      }));
+    if (master === null || now.servers.length === 1) return starts;
+    const { member } = master;
+    const killed = listFollowers(now, master).reduce(
+      (snapshot, replica) => {
+        const state = getReplicaState(replica);
+        const cut = state?.isLinkUp === true ? { ...state, isLinkUp: false, linkDownSeconds: 1 } : null;
+        return cut === null ? snapshot : replaceReplication(snapshot, replica.member, cut);
+      },
+      simulator.kill([member]),
+    );
+    const [successor] = rankCandidates(killed);
+    const failover = {
+      scenario: sentence("discover/scenario.leader-down", { member }),
+      snapshot: killed,
+      recoveries: [{ action: "redis-replication/failover", ...(successor && { targets: [successor.member] }) }],
+    };
+    const state = successor === undefined ? null : getReplicaState(successor);
+    if (successor === undefined || state === null) return [...starts, failover];
+    const rejoin = {
+      scenario: sentence("discover/scenario.after-failover", { member, successor: successor.member }),
+      snapshot: replaceReplication(killed, successor.member, { ...state, role: "master", goodReplicaCount: null }),
+      recoveries: [{ action: "redis-replication/rejoin", targets: [member] }],
+    };
+    return [...starts, failover, rejoin];
+  },
+};
+
+function replaceReplication<S extends ReplicationSnapshot>(
+  snapshot: S,
+  member: string,
+  replication: RedisReplication,
+): S {
+  const servers = snapshot.servers.map((server) => {
+    const info = server.member === member ? infoOf(server) : null;
+    if (info === null) return server;
+    const changed = { ...info, replication };
+    return { ...server, standing: { kind: "serving", info: changed }, info: alterReading(server.info, () => changed) };
+  });
+  return { ...snapshot, servers };
+}

@@ -1,0 +1,65 @@
+import type { SlowCall } from "../../probe/parse/redis-lists";
+import { wordsOf } from "../../probe/parse/redis-reply";
+import type { Probe, Reading } from "../../probe/probe";
+import { parseAddress } from "../shared/redis-server/address";
+import { buildConfigFileCommand, parseConfigFile, type ConfigFile } from "../shared/redis-server/config-file";
+import { countSentinelsCommand, parseSentinelCount } from "../shared/redis-server/sentinel-presence";
+import {
+  callProbe,
+  replicasNeededProbe,
+  savingProbe,
+  serverProbes,
+  slowCallsProbe,
+  type Saving,
+  type ServerProbes,
+} from "../shared/redis-server/server";
+import type { ReplicationSite } from "./settings";
+import { findContainer } from "../shared/control/container";
+import { controlOf } from "../shared/service-control";
+
+export interface ReplicationProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
+  readonly slowCalls: Probe<readonly SlowCall[]>;
+  readonly replicasNeeded: Probe<number>;
+  readonly saving: Probe<Saving>;
+  readonly sentinelCount: Probe<number>;
+  /** A PING to the announced address. It fails if `bind` or protected mode would keep replicas out. */
+  readonly announcedPing: Probe<string>;
+  /** Read as the server's account. Absent without a configuration file. */
+  readonly config?: Probe<ConfigFile>;
+  /** Read as root if the server's account cannot change the file. */
+  readonly rootConfig?: Probe<ConfigFile>;
+}
+
+export function buildProbes(site: ReplicationSite): ReplicationProbes {
+  const announced = { ...site, settings: { ...site.settings, ...parseAddress(site.settings.announced) } };
+  return {
+    ...serverProbes(site),
+    slowCalls: slowCallsProbe(site),
+    replicasNeeded: replicasNeededProbe(site),
+    saving: savingProbe(site),
+    sentinelCount: callProbe(site, countSentinelsCommand, parseSentinelCount),
+    announcedPing: { ...callProbe(announced, ["PING"], (text) => wordsOf("PING", text)), asked: "for-recoveries" },
+    ...buildConfigProbes(site),
+  };
+}
+
+function buildConfigProbes({ settings }: ReplicationSite): Pick<ReplicationProbes, "config" | "rootConfig"> {
+  const { configFile, dataDirectory, account } = settings;
+  if (configFile === "") return {};
+  const readAs = (runAs: string): Probe<ConfigFile> => ({
+    ask: { kind: "run", command: { argv: buildConfigFileCommand(configFile, dataDirectory), runAs } },
+    parse: parseConfigFile,
+    asked: "for-recoveries",
+  });
+  // The host's name for a container's user may be another account's, and volumes lie in directories that only root can enter.
+  if (account === "root" || findContainer(controlOf(settings.control)) !== null) return { config: readAs("root") };
+  return {
+    config: readAs(account),
+    rootConfig: { ...readAs("root"), isNeeded: ({ config }) => !isWritable(config as Reading<ConfigFile>, configFile) },
+  };
+}
+
+function isWritable(config: Reading<ConfigFile>, mainFile: string): boolean {
+  if (config.kind !== "value") return false;
+  return [mainFile, ...config.value.roleFiles].every((file) => config.value.writableFiles.includes(file));
+}

@@ -1,0 +1,31 @@
+import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { Effect } from "../../engine";
+import { formatAddress, type Address } from "../../shared/redis-server/address";
+import { rewriteFile } from "../../shared/rewrite-file";
+import type { Server } from "../snapshot";
+
+/** The master that the configuration file names, as `host:port`. Empty if the server would start as a master; null if unread. */
+export function readSavedMaster({ config }: Server): string | null {
+  if (config?.kind !== "value") return null;
+  const [host = "", port = ""] = (config.value.directives.get("replicaof") ?? "").split(/\s+/);
+  return host === "" || host.toLowerCase() === "no" ? "" : formatAddress({ host, port: Number(port) });
+}
+
+/** Only the one directive changes. CONFIG REWRITE would also save every other runtime setting, and needs a running server. */
+const replaceRole = `tolower($1) != "replicaof" && tolower($1) != "slaveof" { print }
+END { if (word[1] != "") print "replicaof", word[1], word[2] }`;
+
+/** The edit that makes a server start as a replica of `master`, or as a master for null. Returns the reason if no edit can do that. */
+export function planRoleEdit(server: Server, master: Address | null): Effect | Sentence {
+  const { member, config, configAccount, site } = server;
+  if (config === null) return sentence("redis-replication/unsaved.no-file", { member });
+  if (config.kind !== "value")
+    return sentence("redis-replication/unsaved.unreadable", { member, file: site.settings.configFile });
+  const { roleFiles, writableFiles } = config.value;
+  if (roleFiles.length > 1)
+    return sentence("redis-replication/unsaved.several-files", { member, files: roleFiles.join(", ") });
+  const file = roleFiles[0] ?? site.settings.configFile;
+  if (!writableFiles.includes(file)) return sentence("redis-replication/unsaved.read-only", { member, file });
+  const argv = rewriteFile(file, replaceRole, master === null ? [] : [master.host, String(master.port)]);
+  return { kind: "run", command: { argv, runAs: configAccount } };
+}

@@ -1,0 +1,163 @@
+import type { Figure } from "../../../contract/figure";
+import type { RedisReplication, ToldReplica } from "../../probe/parse/redis-info";
+import type { Reading } from "../../probe/probe";
+import type { MemberReadings } from "../engine";
+import { isLoopback } from "../shared/loopback";
+import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
+import type { ConfigFile } from "../shared/redis-server/config-file";
+import { lagBehind } from "../shared/redis-server/figures";
+import {
+  hasHeardMasterSince,
+  lookBefore,
+  replicationOf,
+  serverOf,
+  type RedisServer,
+} from "../shared/redis-server/server";
+import type { ReplicationProbes } from "./probes";
+import type { replicationSettings, ReplicationSite } from "./settings";
+import { findContainer } from "../shared/control/container";
+import { controlOfServer, findOwnPort, repairControl } from "../shared/redis-server/settings";
+
+export interface Server extends RedisServer {
+  readonly site: ReplicationSite;
+  readonly sentinelCount: Reading<number>;
+  readonly announcedPing: Reading<string>;
+  /** Null without a configuration file. Only recoveries read it. */
+  readonly config: Reading<ConfigFile> | null;
+  /** The account that read `config`. */
+  readonly configAccount: string;
+}
+
+export interface ReplicationSnapshot {
+  readonly servers: readonly Server[];
+}
+
+export type ReplicaState = Extract<RedisReplication, { readonly role: "replica" }>;
+type ServerReadings = MemberReadings<typeof replicationSettings, ReplicationProbes>;
+
+/** A replica of this address rejects writes and keeps its data, because nothing can listen on port 0. */
+export const fenceAddress: Address = { host: "127.0.0.1", port: 0 };
+
+export function buildSnapshot(members: readonly ServerReadings[]): ReplicationSnapshot {
+  return {
+    servers: members.map((member) => {
+      const { slowCalls, replicasNeeded, saving, sentinelCount, announcedPing, config, rootConfig } = member.readings;
+      const isRootConfig = rootConfig?.kind === "value";
+      return {
+        ...serverOf("redis-replication", member, listReceivers(member, members)),
+        site: repairControl(member.site),
+        slowCalls,
+        replicasNeeded,
+        saving,
+        sentinelCount,
+        announcedPing,
+        config: (isRootConfig ? rootConfig : config) ?? null,
+        configAccount: isRootConfig || rootConfig === undefined ? "root" : member.site.settings.account,
+      };
+    }),
+  };
+}
+
+/** Replicas that received data from this server since the previous poll, which proves that it is not hung. */
+function listReceivers(member: ServerReadings, members: readonly ServerReadings[]): readonly string[] {
+  return members
+    .filter(({ site, readings: { info } }) => {
+      const replication = info.kind === "value" ? info.value.replication : null;
+      if (replication?.role !== "replica" || !hasHeardMasterSince(info, lookBefore(member))) return false;
+      return matchAddress(members, site, getMasterAddress(replication)) === member;
+    })
+    .map(({ site }) => site.member);
+}
+
+/** Finds the member at an address that the server `from` reports. */
+export function matchAddress<M extends { readonly site: ReplicationSite }>(
+  members: readonly M[],
+  from: ReplicationSite,
+  reported: Address,
+): M | null {
+  const prefix = `${formatAddress(reported)}=`;
+  const resolved = members.map(({ site }) => site.settings.resolvedMaster).find((text) => text.startsWith(prefix));
+  const { host, port } = resolved === undefined ? reported : parseAddress(resolved.slice(prefix.length));
+  const matches = members.filter(({ site }) => {
+    const { node, settings } = site;
+    if (host === findContainer(controlOfServer(site))?.address) return node === from.node && port === findOwnPort(site);
+    const announced = parseAddress(settings.announced);
+    if (port !== announced.port && port !== settings.port) return false;
+    if (isLoopback(host)) return node === from.node;
+    return [announced.host, node, settings.host, ...settings.addresses.split(" ")].includes(host);
+  });
+  // Docker's bridge has the same addresses on every host.
+  const nearest = matches.length > 1 ? matches.filter(({ site }) => site.node === from.node) : matches;
+  return nearest.length === 1 ? (nearest[0] ?? null) : null;
+}
+
+export function getMasterAddress({ masterHost, masterPort }: ReplicaState): Address {
+  return { host: masterHost, port: masterPort };
+}
+
+export function findServer({ servers }: ReplicationSnapshot, member: string): Server | null {
+  return servers.find((server) => server.member === member) ?? null;
+}
+
+export function getReplicaState(server: Server): ReplicaState | null {
+  const replication = replicationOf(server);
+  return replication?.role === "replica" ? replication : null;
+}
+
+export function listMasters({ servers }: ReplicationSnapshot): readonly Server[] {
+  return servers.filter((server) => replicationOf(server)?.role === "master");
+}
+
+export function findSoleMaster(snapshot: ReplicationSnapshot): Server | null {
+  const [master, ...others] = listMasters(snapshot);
+  return master === undefined || others.length > 0 ? null : master;
+}
+
+export function listReplicas({ servers }: ReplicationSnapshot): readonly Server[] {
+  return servers.filter((server) => getReplicaState(server) !== null);
+}
+
+export function isFenced(server: Server): boolean {
+  return getReplicaState(server)?.masterPort === fenceAddress.port;
+}
+
+/** The monitored server that a replica is configured to follow. */
+export function findSource(snapshot: ReplicationSnapshot, replica: Server): Server | null {
+  const state = getReplicaState(replica);
+  if (state === null || isFenced(replica)) return null;
+  const matched = matchAddress(snapshot.servers, replica.site, getMasterAddress(state));
+  if (matched !== null || !state.isLinkUp) return matched;
+  // The address may be a proxy or a new host name. The replication ID shows whose stream arrives.
+  return listMasters(snapshot).find((master) => replicationOf(master)?.replicationId === state.replicationId) ?? null;
+}
+
+/** The member name of a replica's master, or its address if it is not monitored. */
+export function nameSource(snapshot: ReplicationSnapshot, replica: Server): string {
+  const state = getReplicaState(replica);
+  return findSource(snapshot, replica)?.member ?? (state === null ? "" : formatAddress(getMasterAddress(state)));
+}
+
+export function listFollowers(snapshot: ReplicationSnapshot, source: Server): readonly Server[] {
+  return snapshot.servers.filter((server) => findSource(snapshot, server) === source);
+}
+
+/** Whether the master's writes reach a replica, directly or through a cascade. */
+export function isDownstream(snapshot: ReplicationSnapshot, replica: Server, master: Server): boolean {
+  let server: Server | null = replica;
+  for (let hops = 0; server !== null && hops < snapshot.servers.length; hops += 1) {
+    server = findSource(snapshot, server);
+    if (server === master) return true;
+  }
+  return false;
+}
+
+/** How a server lists one of its replicas in INFO. Null if it lists none or, behind NAT, several under that replica's address. */
+export function findListing(snapshot: ReplicationSnapshot, source: Server, replica: Server): ToldReplica | null {
+  const listed = replicationOf(source)?.replicas ?? [];
+  const matches = listed.filter((one) => matchAddress(snapshot.servers, source.site, one) === replica);
+  return matches.length === 1 ? (matches[0] ?? null) : null;
+}
+
+export function measureLag(snapshot: ReplicationSnapshot, replica: Server): Figure {
+  return lagBehind("redis-replication", replica, findSource(snapshot, replica));
+}

@@ -1,0 +1,78 @@
+/** The settings that decide which server starts, which data it loads and who can reach it, with their default values. */
+const defaults: Readonly<Record<string, readonly string[]>> = {
+  port: ["6379"],
+  bind: ["", "* -::*"],
+  "protected-mode": ["yes"],
+  daemonize: ["no"],
+  logfile: [""],
+  dbfilename: ["dump.rdb"],
+  appendonly: ["no"],
+  appendfilename: ["appendonly.aof"],
+  maxmemory: ["0"],
+  "maxmemory-policy": ["noeviction"],
+  "cluster-enabled": ["no"],
+  "cluster-config-file": ["nodes.conf"],
+  "cluster-node-timeout": ["15000"],
+  "tls-port": ["0"],
+};
+
+export const checkedDirectives = Object.keys(defaults);
+
+interface Evidence {
+  readonly configFile: string;
+  readonly saved: ReadonlyMap<string, string>;
+  /** Null where CONFIG GET gives no value. */
+  readonly running: ReadonlyMap<string, string | null>;
+  readonly dataDirectory: string;
+  readonly requiresPassword: boolean;
+}
+
+type Launch =
+  | { readonly options: readonly string[]; readonly workingDirectory: string }
+  /** Settings that the file lacks and that cannot be passed as options. */
+  | { readonly missing: readonly string[] };
+
+/** Finds the directory and the options with which the configuration file starts the same server again. */
+export function reconstructLaunch(evidence: Evidence): Launch {
+  const { saved, running, dataDirectory, requiresPassword } = evidence;
+  const differing = checkedDirectives.filter((name) => differs(name, saved.get(name), running.get(name) ?? null));
+  const savesPassword = ["client-login", "aclfile", "user"].some((name) => (saved.get(name) ?? "") !== "");
+  const missing = [
+    ...(requiresPassword && !savesPassword ? ["requirepass"] : []),
+    ...differing.filter((name) => name === "tls-port"),
+    ...(dataDirectory === "" ? ["dir"] : []),
+  ];
+  if (missing.length > 0) return { missing };
+  const options = differing.flatMap((name) => {
+    const value = running.get(name) ?? "";
+    return [`--${name}`, ...(name === "bind" ? value.split(" ") : [value])];
+  });
+  const workingDirectory = findStartDirectory(evidence);
+  return workingDirectory === null
+    ? { options: [...options, "--dir", dataDirectory], workingDirectory: resolvePath(evidence.configFile, "..") }
+    : { options, workingDirectory };
+}
+
+function differs(name: string, saved: string | undefined, running: string | null): boolean {
+  // The file writes sizes with units. A stored "--appendonly no" would ignore a log that is enabled later.
+  if (running === null || (name === "maxmemory" && saved !== undefined) || (name === "appendonly" && running === "no"))
+    return false;
+  const expected = saved === undefined ? (defaults[name] ?? []) : [saved];
+  return !expected.some((value) => value.replace(/\s+/g, " ").toLowerCase() === running.toLowerCase());
+}
+
+/** Redis changes to `dir` while it reads the file, so a relative `dir` depends on where it starts. Null if no directory fits. */
+function findStartDirectory({ configFile, saved, dataDirectory }: Evidence): string | null {
+  const dir = saved.get("dir") ?? ".";
+  const depth = dir.split("/").filter((part) => part !== "" && part !== ".").length;
+  const candidates = [resolvePath(configFile, ".."), dataDirectory, resolvePath(dataDirectory, "../".repeat(depth))];
+  return candidates.find((start) => resolvePath(start, dir) === resolvePath(dataDirectory, ".")) ?? null;
+}
+
+function resolvePath(base: string, path: string): string {
+  const parts: string[] = [];
+  for (const part of (path.startsWith("/") ? path : `${base}/${path}`).split("/"))
+    if (part === "..") parts.pop();
+    else if (part !== "" && part !== ".") parts.push(part);
+  return `/${parts.join("/")}`;
+}

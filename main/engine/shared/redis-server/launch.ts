@@ -1,0 +1,66 @@
+import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { RedisInfo } from "../../../probe/parse/redis-info";
+import { NotThere, ParseError } from "../../../probe/probe";
+import type { NodeAccess } from "../../../ssh/access";
+import type { HostProcess } from "../../engine";
+import type { ServiceControl } from "../service-control";
+import { buildConfigFileCommand, parseConfigFile, type ConfigFile } from "./config-file";
+import { checkedDirectives, reconstructLaunch } from "./launch-options";
+import { runElevated } from "../control/host-access";
+import { plainControl } from "../control/launch";
+
+export interface RunningServer {
+  readonly info: RedisInfo;
+  readonly program: string;
+  readonly dataDirectory: string;
+  readSetting(name: string): Promise<string | null>;
+  requiresPassword(): Promise<boolean | null>;
+}
+
+interface FoundControl {
+  /** Null if Evenkeel could not start the server again. */
+  readonly control: ServiceControl | null;
+  readonly problems: readonly Sentence[];
+}
+
+/** Redis overwrites its command line, so the start command of a hand-started server is rebuilt from its file and its running settings. */
+export async function findControl(
+  access: NodeAccess,
+  process: HostProcess,
+  server: RunningServer,
+): Promise<FoundControl> {
+  if (process.service.kind !== "plain") return { control: process.service, problems: [] };
+  const { info, program, dataDirectory } = server;
+  const facts = { node: access.node, port: String(info.port), file: info.configFile, account: process.account };
+  const refuse = (problem: Sentence): FoundControl => ({ control: null, problems: [problem] });
+  if (info.configFile === "") return refuse(sentence("redis-replication/launch.no-file", facts));
+  const config = await readConfigFile(access, process, info.configFile);
+  if (config === null) return refuse(sentence("redis-replication/launch.unreadable", facts));
+  const values = await Promise.all(checkedDirectives.map((name) => server.readSetting(name)));
+  const isSentinel = info.mode === "sentinel";
+  const launch = reconstructLaunch({
+    configFile: info.configFile,
+    saved: config.directives,
+    running: new Map(checkedDirectives.map((name, index) => [name, values[index] ?? null])),
+    dataDirectory,
+    requiresPassword: !isSentinel && (await server.requiresPassword()) === true,
+  });
+  if ("missing" in launch)
+    return refuse(sentence("redis-replication/launch.differs", { ...facts, names: launch.missing.join(", ") }));
+  const mode = isSentinel && !process.name.endsWith("-sentinel") ? ["--sentinel"] : [];
+  const argv = [program, info.configFile, ...launch.options, ...mode] as const;
+  const { workingDirectory } = launch;
+  const match = [`:${info.port}`];
+  return { control: plainControl(process, { argv, workingDirectory, files: [info.configFile], match }), problems: [] };
+}
+
+async function readConfigFile(access: NodeAccess, { account }: HostProcess, file: string): Promise<ConfigFile | null> {
+  const argv = buildConfigFileCommand(file, "", [...checkedDirectives, "dir", "aclfile", "user"]);
+  const { output } = await runElevated(access, argv, { deadlineMs: 15_000, maxBytes: 1 << 20 }, account);
+  try {
+    return parseConfigFile(output.stdout);
+  } catch (error) {
+    if (error instanceof NotThere || error instanceof ParseError) return null;
+    throw error;
+  }
+}

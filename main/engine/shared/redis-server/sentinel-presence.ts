@@ -1,0 +1,13 @@
+import { isList, replyOf } from "../../../probe/parse/redis-reply";
+import { ParseError } from "../../../probe/probe";
+
+/** Every sentinel subscribes to this channel on every server that it manages. */
+export const countSentinelsCommand = ["PUBSUB", "NUMSUB", "__sentinel__:hello"] as const;
+
+/** `["__sentinel__:hello",3]` */
+export function parseSentinelCount(text: string): number {
+  const reply = replyOf("PUBSUB NUMSUB", text);
+  const count = isList(reply) ? reply[1] : null;
+  if (typeof count !== "number") throw new ParseError("PUBSUB NUMSUB", text);
+  return count;
+}

@@ -1,0 +1,31 @@
+import { compareVersion, type VersionSupport } from "../versions";
+import { infoOf, isGone, type RedisServer } from "./server";
+
+/** CLIENT PAUSE WRITE, CLIENT UNPAUSE and FAILOVER arrived in Redis 6.2. Valkey's numbering starts at 7.2. */
+export function canPauseWrites(server: RedisServer): boolean {
+  return (compareVersion(infoOf(server)?.version ?? "", "6.2") ?? -1) >= 0;
+}
+
+const products = {
+  Redis: { reads: ["5", "8"], recovers: ["5", "8"] },
+  Valkey: { reads: ["7.2", "9"], recovers: ["7.2", "9"] },
+} as const;
+
+/** `startAction` starts a stopped server, which works the same on every version. */
+export function declareVersions<S>(
+  listServers: (snapshot: S) => readonly RedisServer[],
+  startAction: string,
+): VersionSupport<S> {
+  return {
+    products,
+    reported: (snapshot) =>
+      listServers(snapshot).flatMap(({ member, info }) =>
+        info.kind === "value"
+          ? [{ member, product: info.value.product, version: info.value.version, evidence: info.evidence.id }]
+          : [],
+      ),
+    isVersionIndependent: (action, target, snapshot) =>
+      action === startAction ||
+      (action.includes("/restart-") && listServers(snapshot).some((one) => one.member === target && isGone(one))),
+  };
+}

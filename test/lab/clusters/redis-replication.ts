@@ -1,0 +1,23 @@
+import { enable, untilSays, type ClusterRecipe } from "./cluster-recipe";
+import { redisReplication as configureReplication } from "./redis-sentinel";
+
+/** Debian's Redis without Sentinel: the master g1 and the replicas g2 and g3. */
+export const redisReplication: ClusterRecipe = {
+  name: "redis-replication",
+  isScalable: true,
+  hosts: [1, 2, 3].map((number) => ({
+    name: `g${number}`,
+    lastNumber: 150 + number,
+    memoryMb: 512,
+    disks: ["/var/lib/redis"],
+  })),
+  prepare: (host, all) => `
+${configureReplication(host, all[0] ?? host)}
+${enable("redis-server.service")}
+`,
+  bringUp: async (runOn, all) => {
+    await Promise.all(
+      all.slice(1).map(({ name }) => untilSays(runOn, name, "redis-cli info replication", "master_link_status:up")),
+    );
+  },
+};
