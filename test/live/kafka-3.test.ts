@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { kafka } from "../../main/engine/kafka";
 import { offered } from "../engine/altered";
 
@@ -162,7 +162,6 @@ async function startThirdByHand(): Promise<void> {
   await lab.run("w3", `cd /opt/kafka && systemd-run -q --scope runuser -u kafka -- ${start}`);
   // Discovery finds it only once the other brokers list it, which is later than it listens.
   const { askOf } = kafkaAdmin(() => lab, "w2");
-  await expect
-    .poll(async () => (await askOf("w2", "DescribeCluster", {}))["brokers"], { timeout: 120_000, interval: 500 })
-    .toHaveLength(3);
+  const listBrokers = async () => (await askOf("w2", "DescribeCluster", {}))["brokers"];
+  await vi.waitFor(async () => expect(await listBrokers()).toHaveLength(3), { timeout: 120_000, interval: 500 });
 }
