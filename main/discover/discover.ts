@@ -74,8 +74,8 @@ export async function discover(
   const problems = [
     ...walk.problems,
     ...open.flatMap(({ reason, address, peer }) => [
-      reason,
       ...(isAboutAddress(reason) ? [sentence("discover/address-unresolved", { address, by: peer.by })] : []),
+      reason,
     ]),
     ...listMissingServers(parts, seed, walk),
     ...(round.length > 0 ? [sentence("discover/too-many-hosts", { count: maxReportedHosts })] : []),

@@ -1,4 +1,4 @@
-import { Alert, Button, Checkbox, Code, Group, Modal, Stack, Text, TextInput } from "@mantine/core";
+import { Alert, Button, Checkbox, Code, Group, Modal, Paper, Stack, Text, TextInput } from "@mantine/core";
 import { useEffect, useState, type SubmitEvent, type ReactElement } from "react";
 import type { AddressHosts, Login, MemberChange, Rediscovery, ServiceAccess } from "../../contract/inventory";
 import type { Sentence } from "../../contract/sentence";
@@ -11,27 +11,46 @@ import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluste
 
 type Mode = "again" | "add-server";
 
-interface ActionsProps {
-  readonly clusterId: string;
-  readonly onSaved?: () => void;
+function ModeButtons({ choose }: { readonly choose: (mode: Mode) => void }): ReactElement {
+  const { word } = useWords();
+  return (
+    <Group gap="xs" mt={6}>
+      {(["again", "add-server"] as const).map((mode) => (
+        <Button key={mode} variant="default" size="xs" onClick={() => choose(mode)}>
+          {word(`discover/ui.${mode}`)}
+        </Button>
+      ))}
+    </Group>
+  );
 }
 
-/** The buttons "Discover again" and "Add a server", with their dialog. */
+interface ActionsProps {
+  readonly clusterId: string;
+  readonly onSaved: () => void;
+}
+
+/** "Discover again" and "Add a server" inside a dialog that is already open. */
 export function DiscoveryActions({ clusterId, onSaved }: ActionsProps): ReactElement {
+  const [chosen, setChosen] = useState<{ readonly mode: Mode; readonly key: number } | null>(null);
+  return (
+    <>
+      <ModeButtons choose={(mode) => setChosen({ mode, key: (chosen?.key ?? 0) + 1 })} />
+      {chosen !== null && (
+        <Paper withBorder p="md">
+          <RediscoveryForm key={chosen.key} clusterId={clusterId} mode={chosen.mode} close={onSaved} />
+        </Paper>
+      )}
+    </>
+  );
+}
+
+function DiscoveryDialog({ clusterId }: { readonly clusterId: string }): ReactElement {
   const { word } = useWords();
   const [mode, setMode] = useState<Mode | null>(null);
   const close = (): void => setMode(null);
-  const finish = (): void => {
-    close();
-    onSaved?.();
-  };
   return (
-    <Group gap="xs" mt={6}>
-      {(["again", "add-server"] as const).map((one) => (
-        <Button key={one} variant="default" size="xs" onClick={() => setMode(one)}>
-          {word(`discover/ui.${one}`)}
-        </Button>
-      ))}
+    <>
+      <ModeButtons choose={setMode} />
       <Modal
         opened={mode !== null}
         onClose={close}
@@ -39,9 +58,9 @@ export function DiscoveryActions({ clusterId, onSaved }: ActionsProps): ReactEle
         size="lg"
         closeButtonProps={{ "aria-label": word("ui/close") }}
       >
-        {mode !== null && <RediscoveryForm clusterId={clusterId} mode={mode} close={finish} />}
+        {mode !== null && <RediscoveryForm clusterId={clusterId} mode={mode} close={close} />}
       </Modal>
-    </Group>
+    </>
   );
 }
 
@@ -54,13 +73,13 @@ async function readUnmonitoredCodes(): Promise<readonly string[]> {
   return about?.engines.flatMap(({ unmonitoredFindings = [] }) => unmonitoredFindings) ?? [];
 }
 
-/** The same buttons, only if the finding says that a member is not monitored. */
+/** Both buttons with a dialog of their own, only if the finding says that a member is not monitored. */
 export function UnmonitoredActions(props: { readonly clusterId: string; readonly code: string }): ReactElement | null {
   const [codes, setCodes] = useState<readonly string[]>([]);
   useEffect(() => {
     void (unmonitoredCodes ??= readUnmonitoredCodes()).then(setCodes);
   }, []);
-  return codes.includes(props.code) ? <DiscoveryActions clusterId={props.clusterId} /> : null;
+  return codes.includes(props.code) ? <DiscoveryDialog clusterId={props.clusterId} /> : null;
 }
 
 interface FormProps {

@@ -32,7 +32,13 @@ export function PreflightCard({ clusterId }: { readonly clusterId: string }): Re
   );
 }
 
-function PreflightButton({ clusterId }: { readonly clusterId: string }): ReactElement {
+interface ReportProps {
+  readonly clusterId: string;
+  /** A result to show instead of running the check first. */
+  readonly result?: Reply<"preflight:run">;
+}
+
+function PreflightButton(props: ReportProps): ReactElement {
   const { word } = useWords();
   const [isOpen, setOpen] = useState(false);
   return (
@@ -47,16 +53,15 @@ function PreflightButton({ clusterId }: { readonly clusterId: string }): ReactEl
         size="xl"
         closeButtonProps={{ "aria-label": word("ui/close") }}
       >
-        <PreflightReport clusterId={clusterId} />
+        <PreflightReport {...props} />
       </Modal>
     </>
   );
 }
 
-/** Runs the check when it is mounted. */
-function PreflightReport({ clusterId }: { readonly clusterId: string }): ReactElement {
+function PreflightReport({ clusterId, result }: ReportProps): ReactElement {
   const { word, said } = useWords();
-  const [reply, runAgain] = usePreflight(clusterId);
+  const [reply, runAgain] = usePreflight(clusterId, result);
   if (reply === null) return <PreflightRunning />;
   const again = (
     <Button variant="default" size="xs" onClick={runAgain}>
@@ -117,15 +122,18 @@ export function PreflightNotice(props: { readonly clusterId: string; readonly di
               : said(reply.sentence)}{" "}
             {reply.ok && reply.value.problems.slice(0, 1).map(said)}
           </Text>
-          <PreflightButton clusterId={props.clusterId} />
+          <PreflightButton clusterId={props.clusterId} result={reply} />
         </Group>
       )}
     </Alert>
   );
 }
 
-function usePreflight(clusterId: string): readonly [Reply<"preflight:run"> | null, () => void] {
-  const [reply, setReply] = useState<Reply<"preflight:run"> | null>(null);
+function usePreflight(
+  clusterId: string,
+  result?: Reply<"preflight:run">,
+): readonly [Reply<"preflight:run"> | null, () => void] {
+  const [reply, setReply] = useState<Reply<"preflight:run"> | null>(result ?? null);
   const isPending = reply === null;
   useEffect(() => {
     if (!isPending) return undefined;

@@ -8,7 +8,7 @@ import { switchOff, type Ended } from "../../lab/hosts/host";
 import { runInside } from "../../lab/hosts/keeper";
 import { runningLabs, type HostRecord } from "../../lab/hosts/labs";
 import { openLab, startLab, whyNoLab, type Lab } from "../../lab/start-lab";
-import { openConsole, type Console } from "../console";
+import type { Console, openConsole } from "../console";
 
 /** Null if installation scenarios can run on this machine, otherwise the reason to skip them. */
 export const whyNoSite = whyNoLab("blank");
@@ -57,7 +57,8 @@ export const dockerRun = "docker run --detach --cap-drop MKNOD -v /usr:/usr:ro -
 export async function openSite(): Promise<Site> {
   // Imported here because Playwright's specs use this module too, and vitest cannot be loaded there.
   const { onTestFinished } = await import("vitest");
-  const site = await startSite();
+  // The same holds for the core, whose JSON imports Playwright cannot load.
+  const site = await startSite((await import("../console")).openConsole);
   onTestFinished(() => site.close());
   return site;
 }
@@ -66,7 +67,7 @@ export async function openSite(): Promise<Site> {
  * Starts a lab of blank hosts. With EVENKEEL_SITE=a, reinstalls and uses the hosts a1 to a3 of a running lab (`npm run lab up blank`)
  * instead, and leaves them as they are afterwards, for inspection.
  */
-export async function startSite(): Promise<Site> {
+export async function startSite(createConsole?: typeof openConsole): Promise<Site> {
   const letter = process.env.EVENKEEL_SITE ?? "";
   const lab = letter === "" ? await startLab("blank") : await reinstallHosts(letter);
   const [first, second, third] = lab.hosts.filter(({ name }) => name.startsWith(letter)).map(describeHost);
@@ -103,7 +104,8 @@ export async function startSite(): Promise<Site> {
     startDocker: async () => void (await runOnAll(dockerScript)),
     writeSshConfig,
     openConsole: ({ account, password, watch } = {}) => {
-      const opened = openConsole(writeSshConfig(account), password, watch);
+      if (createConsole === undefined) throw new Error("only a site from openSite() can open a console");
+      const opened = createConsole(writeSshConfig(account), password, watch);
       consoles.push(opened);
       return opened;
     },

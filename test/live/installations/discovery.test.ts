@@ -1,0 +1,106 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { runCommand } from "../../../main/cli/command";
+import { openConsole, outcome, verdict } from "../console";
+import { addStandby, installOnSecondAddresses, installPrimary, writeAliases } from "./discovery-setups";
+import { openSite, whyNoSite } from "./site";
+
+function openCommandLine(sshConfig: string) {
+  const directory = mkdtempSync(join(tmpdir(), "evenkeel-discovery-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return async (...argv: string[]) => {
+    const [out, err]: [string[], string[]] = [[], []];
+    const parts = { version: "0.0.0", standardDirectory: directory, out: out.push.bind(out), err: err.push.bind(err) };
+    const code = await runCommand([...argv, "--ssh-config", sshConfig], parts);
+    return { code, out: out.join("\n"), err: err.join("\n") };
+  };
+}
+
+describe.skipIf(whyNoSite !== null)("discovery", { timeout: 400_000 }, () => {
+  it("installation 20: matches replication addresses against known hosts, and fails over", async () => {
+    const site = await openSite();
+    await installOnSecondAddresses(site);
+    const desk = openConsole(writeAliases(site, ["prod-1", "prod-2", "prod-3"]));
+    onTestFinished(() => desk.close());
+    for (const host of ["prod-3", "prod-1"])
+      expect(await desk.discover(host)).toMatchObject({
+        problems: [],
+        unresolved: [],
+        clusters: [{ members: [{ member: "prod-1" }, { member: "prod-2" }, { member: "prod-3" }] }],
+      });
+    const { clusterId } = await desk.findAndKeep("prod-1", "postgresql");
+    await desk.until(({ level }) => level === "ok");
+    const { recoveries, problems } = await desk.ask("preflight:run", { clusterId });
+    expect(problems).toEqual([]);
+    expect(recoveries.find(({ action }) => action === "postgresql/failover")).toMatchObject({ status: "would-work" });
+
+    await site.run(site.hosts[0], "systemctl kill --signal KILL postgresql@15-main");
+    await desk.until((now) => verdict(now).includes("critical postgresql/NoPrimary"));
+    expect(outcome(await desk.recover("postgresql/failover", "prod-2"))).toBe("done");
+    expect(outcome(await desk.recover("postgresql/rejoin-as-standby", "prod-1"))).toBe("done");
+    await desk.until(({ level }) => level === "ok");
+  });
+
+  it("asks which host has an address, and completes a saved cluster", async () => {
+    const site = await openSite();
+    const [, second, third] = site.hosts;
+    await installOnSecondAddresses(site);
+    const evenkeel = openCommandLine(writeAliases(site, ["prod-1", "prod-2", null]));
+
+    const added = await evenkeel("add", "prod-1", "--name", "db");
+    expect(added.code).toBe(1);
+    expect(added.err).toContain(`Connecting to ${third.spareAddress}, which prod-1 reports`);
+    expect(added.err).toContain(`--host-for ${third.spareAddress}=HOST`);
+    expect(added.err).toContain("Recoveries of db:");
+    expect(await evenkeel("check", "db")).toMatchObject({ code: 1, out: expect.stringContaining("does not monitor") });
+    expect(await evenkeel("doctor", "db")).toMatchObject({ code: 1, out: expect.stringContaining("does not monitor") });
+
+    await evenkeel("settings", "db", "prod-1", "logFile=/var/log/corrected.log");
+    await site.run(second, "systemctl stop postgresql@15-main");
+    const hostFor = `${third.spareAddress}=${third.address}`;
+    const again = await evenkeel("discover", "db", "--host-for", hostFor);
+    expect(again.out.split("\n")).toEqual([
+      "prod-1: unchanged",
+      expect.stringContaining("prod-2: not found"),
+      `${third.address}: new`,
+      "Saved db.",
+    ]);
+    expect((await evenkeel("settings", "db", "prod-1")).out).toContain("/var/log/corrected.log");
+    expect((await evenkeel("discover", "db", "--remove", "prod-1")).code).toBe(3);
+
+    await site.run(second, "systemctl start postgresql@15-main");
+    await expect.poll(() => evenkeel("check", "db"), { timeout: 60_000, interval: 2_000 }).toMatchObject({ code: 0 });
+    expect((await evenkeel("discover", "db")).code).toBe(0);
+    const doctor = await evenkeel("doctor", "db");
+    expect(doctor.out).toContain("Would work\tpostgresql/failover\n");
+    expect(doctor.out).toContain("Would work\tpostgresql/rejoin-as-standby\n");
+  });
+
+  it("says what it saw on an empty host, tries the typed user everywhere, and reports a missing right", async () => {
+    const site = await openSite();
+    const [first, second, third] = site.hosts;
+    await site.addLogin("guest");
+    await site.addLogin("ops", "ALL=(ALL) NOPASSWD: ALL");
+    const evenkeel = openCommandLine(site.writeSshConfig("guest"));
+    const empty = await evenkeel("add", first.name);
+    expect(empty.code).toBe(3);
+    expect(empty.err).toMatch(/looked for running servers of .*PostgreSQL[^]*account guest sees.*ports: .*22/);
+
+    await installPrimary(site);
+    await addStandby(site, second, first.address);
+    expect(await evenkeel("add", first.name, "--name", "db", "--user", "ops")).toMatchObject({ code: 0 });
+    expect((await evenkeel("login", "db")).out.match(/\bops\b/g)).toHaveLength(2);
+
+    const absent = await evenkeel("discover", "db", "--add", third.name);
+    expect(absent).toMatchObject({ code: 1, err: expect.stringContaining("No running server") });
+    await addStandby(site, third, first.address);
+    expect((await evenkeel("discover", "db", "--add", third.name)).out).toContain(`${third.name}: new`);
+
+    await site.run(first, "echo 'ops ALL=(postgres) NOPASSWD: ALL' > /etc/sudoers.d/ops");
+    const doctor = await evenkeel("doctor", "db");
+    expect(doctor.code).toBe(1);
+    expect(doctor.out).toMatch(/Blocked\tpostgresql\/start-primary\n(?: {2}.*\n)*? {2}.*systemctl/);
+  });
+});
