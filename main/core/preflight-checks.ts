@@ -33,7 +33,9 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
   const names = members.map(({ site }) => site.member);
   const outages = [...declared, ...listStartOutages(engine.recoveries, simulator, names.slice(0, maxTrials), declared)];
   const roleObjections: readonly string[] = engine.preflight?.roleObjections ?? [];
-  const versionBlockers = engine.versions === undefined ? [] : listVersionBlockers(engine.versions, now);
+  // Whether an unknown version blocks a recovery depends on its target, so only a plan can say.
+  const { versions } = engine;
+  const versionBlockers = versions?.reported(now).length ? listVersionBlockers(versions, now) : [];
   return engine.recoveries.map((recovery): RecoveryTrials<S> => {
     const { action } = recovery;
     const isRoutine = engine.preflight?.routine.includes(action) === true;
