@@ -81,8 +81,12 @@ export function parseStatus(text: string): MemberStatus {
     dbInUseBytes: body.countOrZero("dbSizeInUse"),
     isLearner: body.flag("isLearner"),
     alarms: body.texts("errors").flatMap((error): readonly Alarm[] => {
-      const [, id = "", kind = ""] = /^memberID:(\d+) alarm:(\w+)/.exec(error) ?? [];
-      return id === "" ? [] : [{ memberId: hexId(what, id), kind }];
+      // From 3.7 on, protobuf prints one or two spaces, depending on the build. It omits a member ID of 0.
+      const [, id = "0", kind] = /^\s*(?:memberID:\s*(\d+)\s+)?alarm:\s*(\w+)/.exec(error) ?? [];
+      if (kind !== undefined) return [{ memberId: hexId(what, id), kind }];
+      // An error that is not understood may be an alarm, so the member must not count as healthy.
+      if (!error.includes("no leader")) throw new ParseError("an error in the member's status", error);
+      return [];
     }),
   };
 }
@@ -139,7 +143,8 @@ export function parseHash(text: string): KeyHash {
   const body = bodyOf("the hash of all keys", text);
   return {
     revision: body.has("hash_revision") ? body.count("hash_revision") : body.object("header").countOrZero("revision"),
-    compactRevision: body.countOrZero("compact_revision"),
+    // -1 before the first compaction; the backend hash has none.
+    compactRevision: body.textOrNull("compact_revision") === "-1" ? -1 : body.countOrZero("compact_revision"),
     hash: body.countOrZero("hash"),
   };
 }
@@ -228,6 +233,9 @@ export interface EtcdProbes extends DirectoryProbes, Readonly<Record<string, Pro
   readonly metrics: Probe<MemberMetrics>;
   /** Read seldom, so that it and the one before it are what changes of leader are counted from over minutes. */
   readonly electionCount: Probe<ElectionCount>;
+  /** The hash of the keys, which has its own path from 3.5.10 on. */
+  readonly keyHash: Probe<KeyHash>;
+  /** The hash of the whole backend, for older versions. A lease or a running compaction changes it without a new revision. */
   readonly hash: Probe<KeyHash>;
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<Activity>;
@@ -264,7 +272,19 @@ export function etcdProbes(site: EtcdSite): EtcdProbes {
       deadlineMs: 4_000,
       asked: "in-cycles",
     },
-    hash: { ...post("/v3/maintenance/hash", parseHash), everyMs: hashEveryMs, deadlineMs: 20_000, asked: "in-cycles" },
+    keyHash: {
+      ...post("/v3/maintenance/hashkv", parseHash),
+      everyMs: hashEveryMs,
+      deadlineMs: 20_000,
+      asked: "in-cycles",
+    },
+    hash: {
+      ...post("/v3/maintenance/hash", parseHash),
+      everyMs: hashEveryMs,
+      deadlineMs: 20_000,
+      asked: "in-cycles",
+      isNeeded: ({ keyHash }) => keyHash?.kind === "not-there",
+    },
     liveness: { ask: { kind: "read", script: livenessScript(process) }, parse: parseLiveness },
     activity: activityProbe(process, site.settings.port),
     ...directoryProbes(site),

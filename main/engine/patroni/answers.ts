@@ -1,6 +1,7 @@
 import { sentence } from "../../../contract/sentence";
 import { parseHttpAnswer } from "../../probe/parse/http-answer";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { requireField } from "../../probe/parse/optional";
 import { NotThere, ParseError } from "../../probe/probe";
 
 /** What a member says of itself. Positions in the write-ahead log are bytes, instants milliseconds since the Unix epoch. */
@@ -42,7 +43,8 @@ function answered(what: string, text: string): JsonObject {
 }
 
 function countOrNull(object: JsonObject, name: string): number | null {
-  return object.has(name) ? object.count(name) : null;
+  // Patroni reports `"timeline": null` for a replica whose local replication connection fails.
+  return object.countOrNull(name);
 }
 
 /** `2026-11-24 12:05:06.593457+00:00` */
@@ -65,6 +67,9 @@ export function parseStatus(text: string): MemberStatus {
   const body = answered(what, text);
   const about = body.object("patroni");
   const position = body.has("xlog") ? body.object("xlog") : null;
+  // Patroni omits the position only if it cannot query the server, and then the state is not `running`.
+  if (body.text("state") === "running") for (const name of ["role", "xlog"]) requireField(what, body, name);
+  if (position !== null && !position.has("replayed_location")) requireField(what, position, "location");
   const seen = countOrNull(body, "dcs_last_seen");
   return {
     state: body.text("state"),
@@ -77,7 +82,7 @@ export function parseStatus(text: string): MemberStatus {
     replayedAt: position === null ? null : instantIn(position, "replayed_timestamp"),
     replicationState: body.textOrNull("replication_state"),
     replication: body.objects("replication").map((sender) => ({
-      name: sender.textOrNull("application_name") ?? "",
+      name: requireField(what, sender, "application_name").textOrNull("application_name") ?? "",
       state: sender.textOrNull("state") ?? "",
       syncState: sender.textOrNull("sync_state") ?? "",
     })),
@@ -137,17 +142,19 @@ export function parseCluster(text: string): ClusterView {
   const body = answered("the member list", text);
   const scheduled = body.has("scheduled_switchover") ? body.object("scheduled_switchover") : null;
   return {
-    members: body.objects("members").map((member) => ({
-      name: member.text("name"),
-      role: member.text("role"),
-      state: member.textOrNull("state") ?? "",
-      host: member.textOrNull("host"),
-      port: countOrNull(member, "port"),
-      apiUrl: member.textOrNull("api_url"),
-      timeline: countOrNull(member, "timeline"),
-      lagBytes: lagOf(member),
-      ...tagsOf(member.has("tags") ? member.object("tags") : null),
-    })),
+    members: requireField("the member list", body, "members")
+      .objects("members")
+      .map((member) => ({
+        name: member.text("name"),
+        role: member.text("role"),
+        state: member.textOrNull("state") ?? "",
+        host: member.textOrNull("host"),
+        port: countOrNull(member, "port"),
+        apiUrl: member.textOrNull("api_url"),
+        timeline: countOrNull(member, "timeline"),
+        lagBytes: lagOf(member),
+        ...tagsOf(member.has("tags") ? member.object("tags") : null),
+      })),
     isPaused: body.flag("pause"),
     scheduledSwitchover: scheduled && { at: scheduled.text("at"), to: scheduled.textOrNull("to") ?? "" },
   };

@@ -111,3 +111,21 @@ export function mayBeCandidates(snapshot: PatroniSnapshot): readonly string[] {
 export function candidatesOf(snapshot: PatroniSnapshot): readonly PatroniMember[] {
   return snapshot.members.filter((member) => obstaclesTo(snapshot, member).length === 0);
 }
+
+/** How many of the listed standbys are sure to have a commit. In quorum mode all eligible standbys are listed, but only some must confirm. */
+export function countConfirming(snapshot: PatroniSnapshot): number {
+  const listed = listedSynchronous(snapshot);
+  const isQuorum = listed.some(({ role }) => role === "quorum_standby");
+  return isQuorum ? Math.min(listed.length, snapshot.settings?.synchronousCount ?? 1) : listed.length;
+}
+
+/** The most advanced replica has every acknowledged commit only if fewer standbys are missing from the comparison than confirm each commit. */
+export function mayMissQuorumCommits(snapshot: PatroniSnapshot): boolean {
+  const listed = listedSynchronous(snapshot);
+  if (!listed.some(({ role }) => role === "quorum_standby")) return false;
+  const isCompared = (name: string): boolean =>
+    snapshot.members.some((one) => one.name === name && one.standing.kind === "replica");
+  // A stopped member drops out of the list. One of the members that are not compared is the former leader.
+  const names = new Set([...listed, ...snapshot.members].map(({ name }) => name));
+  return [...names].filter((name) => !isCompared(name)).length - 1 >= countConfirming(snapshot);
+}

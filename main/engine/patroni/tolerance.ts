@@ -1,6 +1,6 @@
 import type { Tolerance } from "../../../contract/tolerance";
 import { sentence } from "../../../contract/sentence";
-import { candidatesOf, listedSynchronous } from "./candidates";
+import { candidatesOf, countConfirming } from "./candidates";
 import { soleLeader, undetermined, type PatroniSnapshot } from "./snapshot";
 import { storeSaid } from "./store";
 
@@ -31,7 +31,7 @@ export function patroniTolerance(snapshot: PatroniSnapshot): readonly Tolerance[
     isAside: true,
   };
   if (leader === null || snapshot.settings?.isSynchronous !== true) return [service, store];
-  const synchronous = listedSynchronous(snapshot).length;
+  const synchronous = countConfirming(snapshot);
   const isKnown = undetermined(snapshot).length === 0;
   const data: Tolerance = {
     object: sentence("patroni/tolerance.data"),

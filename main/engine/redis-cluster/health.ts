@@ -19,10 +19,12 @@ import {
   accusation,
   nodeUnwatched,
   nodePartlyRead,
+  allNodesDown,
 } from "./health/views";
 
 export const redisClusterHealth: readonly Rule[] = [
   splitView,
+  allNodesDown,
   clusterDown,
   shardWithoutMaster,
   masterBack,

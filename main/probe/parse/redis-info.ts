@@ -149,7 +149,7 @@ export function parseInfo(text: string): RedisInfo {
       fullSyncs: fields.number("sync_full"),
       lastForkMicroseconds: fields.maybeNumber("latest_fork_usec"),
     },
-    replication: fields.maybe("role") === null ? null : replicationOf(fields),
+    replication: (fields.maybe("role") ?? fields.maybe("connected_slaves")) === null ? null : replicationOf(fields),
     keyCount: keyspaceSum(fields, /^keys=(\d+)/),
     expiringKeyCount: keyspaceSum(fields, /,expires=(\d+)/),
     sentinel:

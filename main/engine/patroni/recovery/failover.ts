@@ -1,7 +1,7 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
 import type { RecoveryAction } from "../../engine";
 import { nothingToDo } from "../../shared/member-process";
-import { heldByPause, isSynchronous, listedSynchronous } from "../candidates";
+import { heldByPause, isSynchronous, listedSynchronous, mayMissQuorumCommits } from "../candidates";
 import { memberIn, memberNamed, undetermined, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import { changeObjections, holds, layoutOf, mostAdvanced, noLeader, pauseWarnings, storeObjections } from "./judges";
 import { failOver } from "./steps";
@@ -44,7 +44,7 @@ export const failover: RecoveryAction<PatroniSnapshot> = {
       steps: [failOver(target)],
       warnings: [
         sentence("patroni/warning.unchecked", { member: target.member }),
-        ...(snapshot.settings?.isSynchronous === true && !isSynchronous(target)
+        ...(snapshot.settings?.isSynchronous === true && (!isSynchronous(target) || mayMissQuorumCommits(snapshot))
           ? [sentence("patroni/warning.commits-lost", { member: target.member })]
           : []),
         ...pauseWarnings(snapshot, target.member),

@@ -3,7 +3,7 @@ import { sentence } from "../../../../contract/sentence";
 import type { Detection, HealthRule } from "../../engine";
 import { wherePartlyRead } from "../../shared/member-rule";
 import { memberSubject } from "../../shared/redis-server/health";
-import { isUndetermined, namesOf } from "../../shared/redis-server/server";
+import { isUndetermined, namesOf, isGone } from "../../shared/redis-server/server";
 import { contested, nameOf, isOutside, nodeById, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { showRanges, type KnownNode } from "../topology";
 import { markUnmonitoredRule } from "../../shared/unmonitored";
@@ -39,6 +39,16 @@ export const clusterDown: Rule = {
       },
     ];
   },
+};
+
+/** With no node left to ask, no shard is known, so no other rule sees the outage. */
+export const allNodesDown: Rule = {
+  code: "redis-cluster/AllNodesDown",
+  level: "critical",
+  find: ({ nodes }) =>
+    nodes.length > 0 && nodes.every(isGone)
+      ? [{ subject: cluster, facts: { members: namesOf(nodes) }, evidence: nodes.flatMap(viewEvidence) }]
+      : [],
 };
 
 /** A node says so also where slots have no owner, and for some seconds after it was cut off: then there is nobody it does not reach. */
