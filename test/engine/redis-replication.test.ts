@@ -26,6 +26,7 @@ describe("a switchover", () => {
       raw.replace("redis_version:7.0.15", "redis_version:5.0.14"),
     );
     expect(listTitles(old).slice(0, 4)).toEqual(["block", "repoint", "promote", "unblock"]);
+    expect(old.risk).toBe("R3");
     expect(JSON.stringify(old.steps)).not.toContain("FAILOVER");
   });
 
@@ -41,6 +42,13 @@ describe("a switchover", () => {
       probe === "announcedPing" ? '{"error":"DENIED Redis is running in protected mode"}' : raw,
     );
     expect(objections).toMatchObject([{ code: `${id}/master-unreachable` }]);
+  });
+
+  it("is refused if the old master would accept writes as a replica", () => {
+    const { objections } = plan("healthy", "switchover", "g2", (raw, probe) =>
+      probe === "config" ? `set replica-read-only no\n${raw}` : raw,
+    );
+    expect(objections).toMatchObject([{ code: `${id}/writable-replica` }]);
   });
 
   it("is a critical finding if it is still pending at the second poll", () => {

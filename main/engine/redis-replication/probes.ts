@@ -1,4 +1,4 @@
-import type { SlowCall } from "../../probe/parse/redis-lists";
+import { parsePairs, type SlowCall } from "../../probe/parse/redis-lists";
 import { wordsOf } from "../../probe/parse/redis-reply";
 import type { Probe, Reading } from "../../probe/probe";
 import { parseAddress } from "../shared/redis-server/address";
@@ -24,10 +24,17 @@ export interface ReplicationProbes extends ServerProbes, Readonly<Record<string,
   readonly sentinelCount: Probe<number>;
   /** A PING to the announced address. It fails if `bind` or protected mode would keep replicas out. */
   readonly announcedPing: Probe<string>;
+  readonly isWritableAsReplica: Probe<boolean>;
   /** Read as the server's account. Absent without a configuration file. */
   readonly config?: Probe<ConfigFile>;
   /** Read as root if the server's account cannot change the file. */
   readonly rootConfig?: Probe<ConfigFile>;
+}
+
+const readOnlySetting = "replica-read-only";
+
+function parseIsWritable(text: string): boolean {
+  return parsePairs(`CONFIG GET ${readOnlySetting}`, text).get(readOnlySetting) === "no";
 }
 
 export function buildProbes(site: ReplicationSite): ReplicationProbes {
@@ -39,6 +46,10 @@ export function buildProbes(site: ReplicationSite): ReplicationProbes {
     saving: savingProbe(site),
     sentinelCount: callProbe(site, countSentinelsCommand, parseSentinelCount),
     announcedPing: { ...callProbe(announced, ["PING"], (text) => wordsOf("PING", text)), asked: "for-recoveries" },
+    isWritableAsReplica: {
+      ...callProbe(site, ["CONFIG", "GET", readOnlySetting], parseIsWritable),
+      asked: "for-recoveries",
+    },
     ...buildConfigProbes(site),
   };
 }
@@ -47,7 +58,10 @@ function buildConfigProbes({ settings }: ReplicationSite): Pick<ReplicationProbe
   const { configFile, dataDirectory, account } = settings;
   if (configFile === "") return {};
   const readAs = (runAs: string): Probe<ConfigFile> => ({
-    ask: { kind: "run", command: { argv: buildConfigFileCommand(configFile, dataDirectory), runAs } },
+    ask: {
+      kind: "run",
+      command: { argv: buildConfigFileCommand(configFile, dataDirectory, [readOnlySetting, "slave-read-only"]), runAs },
+    },
     parse: parseConfigFile,
     asked: "for-recoveries",
   });

@@ -22,6 +22,7 @@ export interface Server extends RedisServer {
   readonly site: ReplicationSite;
   readonly sentinelCount: Reading<number>;
   readonly announcedPing: Reading<string>;
+  readonly isWritableAsReplica: Reading<boolean>;
   /** Null without a configuration file. Only recoveries read it. */
   readonly config: Reading<ConfigFile> | null;
   /** The account that read `config`. */
@@ -51,6 +52,7 @@ export function buildSnapshot(members: readonly ServerReadings[]): ReplicationSn
         saving,
         sentinelCount,
         announcedPing,
+        isWritableAsReplica: member.readings.isWritableAsReplica,
         config: (isRootConfig ? rootConfig : config) ?? null,
         configAccount: isRootConfig || rootConfig === undefined ? "root" : member.site.settings.account,
       };

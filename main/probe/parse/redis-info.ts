@@ -94,8 +94,6 @@ export type RedisReplication = {
       readonly linkDownSeconds: number | null;
       readonly lastHeardSeconds: number | null;
       readonly isSyncing: boolean;
-      /** Set by `replica-read-only no`. */
-      readonly isWritable: boolean;
       /** 0: never to be promoted by a sentinel. */
       readonly priority: number;
     }
@@ -216,7 +214,6 @@ function replicationOf(fields: Fields): RedisReplication {
     linkDownSeconds: linkDownSecondsOf(fields),
     lastHeardSeconds: notNegative(fields.maybeNumber("master_last_io_seconds_ago")),
     isSyncing: fields.number("master_sync_in_progress") === 1,
-    isWritable: fields.maybe("slave_read_only") === "0",
     priority: fields.number("slave_priority"),
   };
 }

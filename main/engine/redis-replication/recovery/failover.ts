@@ -24,8 +24,10 @@ import {
   buildPromoteStep,
   checkCanFollow,
   checkEnoughFollowers,
+  checkReadOnlyAsReplica,
+  getAddress,
   joinFragments,
-  repointAndSave,
+  repoint,
   resyncMs,
   saveRole,
   type Fragment,
@@ -75,8 +77,10 @@ export const failover: RecoveryAction<ReplicationSnapshot> = {
           objections: collectObjections(checkEnoughFollowers(candidate, followers.length + kept.length)),
           warnings: collectObjections(...cutOff.values()),
         },
+        // Replication is restored before any file is written, because a failed write ends the run.
+        ...followers.map((replica) => repoint(replica, candidate)),
         saveRole(candidate, null, [holds.soleMaster(target)]),
-        ...followers.map((replica) => repointAndSave(replica, candidate)),
+        ...followers.map((replica) => saveRole(replica, getAddress(candidate), [holds.replica(replica.member)])),
       ),
     };
   },
@@ -99,12 +103,14 @@ function planFence(server: Server): Fragment & { readonly watchMs: number } {
   const saved = saveRole(server, fenceAddress, [holds.noMaster(), ...layout("redis-replication", [server])]);
   const [lock] = saved.steps ?? [];
   const down = keepDown("redis-replication", server, lock === undefined ? {} : { lock });
-  const isSaved = saved.risk === undefined;
+  const writable = collectObjections(checkReadOnlyAsReplica(server));
+  const isSaved = saved.risk === undefined && writable.length === 0;
   return {
     steps: down.steps,
     goal: [...(saved.goal ?? []), ...(isSaved ? [holds.replaced(server.member)] : down.goal)],
     warnings: [
       ...(saved.warnings ?? []),
+      ...writable,
       ...(isSaved ? [sentence("redis-replication/warning.fenced", { member: server.member })] : down.warnings),
     ],
     watchMs: isSaved ? 0 : down.watchMs,

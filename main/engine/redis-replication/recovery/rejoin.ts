@@ -18,12 +18,16 @@ import { planStartAsReplica } from "./start";
 import {
   buildReplicaOfCall,
   checkCanFollow,
+  checkReadOnlyAsReplica,
   commandMs,
   joinFragments,
   repointAndSave,
   resyncMs,
   saveRole,
 } from "./steps";
+import { quote } from "../../../ssh/quote";
+import { findContainer, runtimeCommand } from "../../shared/control/container";
+import { controlOfServer } from "../../shared/redis-server/settings";
 
 /** Makes one of several masters read-only. It keeps its data, so that the operator can copy out what only it has. */
 export const fence: RecoveryAction<ReplicationSnapshot> = {
@@ -65,6 +69,7 @@ export const fence: RecoveryAction<ReplicationSnapshot> = {
             },
           ],
           goal: [holds.fenced(member)],
+          objections: collectObjections(checkReadOnlyAsReplica(server)),
           warnings: [...masters.map(describeMaster), sentence("redis-replication/warning.fenced", { member })],
           ...(!isClearlyStale && { risk: "R3" }),
         },
@@ -120,13 +125,21 @@ export const rejoin: RecoveryAction<ReplicationSnapshot> = {
     return {
       assumptions,
       ...joinFragments(repointAndSave(server, master), {
-        warnings: [sentence("redis-replication/warning.resync", facts)],
+        warnings: [sentence("redis-replication/warning.resync", facts), ...describeRestartPolicy(server)],
         objections: collectObjections(checkCanFollow(server, master)),
         ...(mayLoseData && { risk: "R3" }),
       }),
     };
   },
 };
+
+/** A failover switches a container's restart policy off, and only a start by Evenkeel restores it. */
+function describeRestartPolicy(server: Server): readonly Sentence[] {
+  const container = findContainer(controlOfServer(server.site));
+  if (container === null || !isFenced(server) || ["", "no"].includes(container.restartPolicy)) return [];
+  const command = quote(runtimeCommand(container, "update", "--restart", container.restartPolicy, container.name).argv);
+  return [sentence("redis-replication/warning.restart-policy", { node: server.node, command })];
+}
 
 /** The master was promoted from the stream that this replica last received. */
 function isMasterDescendant(replica: Server, master: Server): boolean {

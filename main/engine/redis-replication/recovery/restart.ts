@@ -161,7 +161,8 @@ export const rollingRestart: RecoveryAction<ReplicationSnapshot> = {
   plan: (snapshot, target) => {
     const plan = restartInTurns.plan(snapshot, target);
     // The old master would come back as a second master if its new role could not be saved.
-    const unsaved = plan.risk === "R3" ? [sentence("redis-replication/rolling-unsaved"), ...plan.warnings] : [];
+    const causes = plan.warnings.filter(({ code }) => code.startsWith("redis-replication/unsaved."));
+    const unsaved = causes.length > 0 ? [sentence("redis-replication/rolling-unsaved"), ...causes] : [];
     return {
       ...plan,
       objections: [...listTurns(snapshot).flatMap((turn) => turn.plan().objections ?? []), ...unsaved],

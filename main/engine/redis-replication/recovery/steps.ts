@@ -135,6 +135,15 @@ export function checkCanFollow(replica: Server, master: Server): Sentence | null
   return lacksPassword ? sentence("redis-replication/masterauth-missing", facts) : null;
 }
 
+/** With `replica-read-only no`, a demoted or fenced master would go on acknowledging writes. */
+export function checkReadOnlyAsReplica({ member, config, isWritableAsReplica }: Server): Sentence | null {
+  const saved = config?.kind === "value" ? config.value.directives : new Map<string, string>();
+  const isWritable =
+    (isWritableAsReplica.kind === "value" && isWritableAsReplica.value) ||
+    ["replica-read-only", "slave-read-only"].some((name) => saved.get(name)?.toLowerCase() === "no");
+  return isWritable ? sentence("redis-replication/writable-replica", { member }) : null;
+}
+
 function hasDirective({ config }: Server, name: string): boolean | null {
   return config?.kind === "value" ? (config.value.directives.get(name) ?? "") !== "" : null;
 }

@@ -21,6 +21,7 @@ import {
   canRewriteConfig,
   checkCanFollow,
   checkEnoughFollowers,
+  checkReadOnlyAsReplica,
   commandMs,
   getAddress,
   joinFragments,
@@ -80,6 +81,7 @@ export const switchover: RecoveryAction<ReplicationSnapshot> = {
           steps: [master, candidate].filter(canRewriteConfig).map((server) => buildRewriteCheck(server, assumptions)),
           objections: collectObjections(
             checkCanFollow(master, candidate),
+            checkReadOnlyAsReplica(master),
             checkEnoughFollowers(candidate, others.length + 1),
           ),
         },
@@ -191,6 +193,7 @@ function planWriteBlock(master: Server, candidate: Server, preconditions: readon
       changes: true,
       deadlineMs: commandMs,
       preconditions: [holds.rejectsWrites(member), holds.replica(candidate.member)],
+      awaited: caughtUp,
       postconditions: [follows],
       undo: {
         kind: "by",
@@ -205,7 +208,10 @@ function planWriteBlock(master: Server, candidate: Server, preconditions: readon
       undo: { kind: "needless", reason: sentence("redis-replication/no-undo.promoted", { member: candidate.member }) },
     },
   ];
-  return { steps, warnings: [sentence("redis-replication/warning.writes-rejected", { master: member })] };
+  // Lua scripts ignore min-replicas-to-write in Redis 5 and in early releases of 6.0.
+  return canPauseWrites(master)
+    ? { steps, warnings: [sentence("redis-replication/warning.writes-rejected", { master: member })] }
+    : { steps, warnings: [sentence("redis-replication/warning.scripts-write", { master: member })], risk: "R3" };
 }
 
 function buildPromoteOperation(server: Server, extra: readonly Condition[]) {
