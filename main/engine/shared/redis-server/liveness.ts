@@ -6,6 +6,7 @@ import type { Liveness } from "../process-liveness";
 import { controlOfServer, findOwnPort, type RedisServerSite } from "./settings";
 import { findContainer } from "../control/container";
 import { ownsProcessScript } from "../control/identity";
+import { findDirectControl } from "../service-control";
 
 /** NSpid lists one number for each PID namespace that the process is in. */
 const isOnHostScript = `{ inner=; while read -r field _ inner; do [ "$field" = NSpid: ] && break; inner=; done <"$d/status"; [ -z "$inner" ]; }`;
@@ -17,7 +18,7 @@ const isOnHostScript = `{ inner=; while read -r field _ inner; do [ "$field" = N
  * asked at the wrong one.
  */
 function searchScript(site: RedisServerSite): string {
-  const { pidFile } = site.settings;
+  const pidFile = maySharePidFile(site) ? "" : site.settings.pidFile;
   const port = findOwnPort(site);
   const control = controlOfServer(site);
   const owns = ownsProcessScript(control, "$d");
@@ -42,6 +43,17 @@ for d in "/proc/\${p:-none}" /proc/[0-9]*; do
   ${owns ?? "false"} && elsewhere=1 ;;
  *) unclear=1 ;; esac
 done 2>/dev/null`;
+}
+
+/**
+ * Hand-started servers on one host often share a PID file, by default or through a copied configuration. Its process is then a neighbour
+ * on another port. The file still counts if the port is no longer the discovered one.
+ */
+function maySharePidFile(site: RedisServerSite): boolean {
+  const { pidFile, port } = site.settings;
+  const control = findDirectControl(controlOfServer(site));
+  if (control?.kind !== "plain" || control.match?.includes(`:${port}`) === false) return false;
+  return control.hasTwin === true || /^(?:\/var)?\/run\/(?:redis|valkey)\.pid$/.test(pidFile);
 }
 
 function livenessScript(site: RedisServerSite): string {
