@@ -49,9 +49,9 @@ ${dockerRun} --name r$port --restart ${policy} --network host -v /srv/$port:/dat
     const console = site.openConsole();
     await addCluster(console, first.name, engine, 6);
     await recover(console, "restart-node", findMember(console, second.name, 7002));
-    expect(await site.run(second, "docker inspect -f '{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}' r7002")).toBe(
-      `true ${policy}\n`,
-    );
+    expect(
+      await site.run(second, "docker inspect -f '{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}' r7002"),
+    ).toBe(`true ${policy}\n`);
     await waitUntilGreen(console);
     await killAndStart(site, console, "docker kill r7001");
   });

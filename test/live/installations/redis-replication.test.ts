@@ -122,6 +122,42 @@ ${redis6}/redis-server $port.conf --port $port --dir /data/$port --appendonly ye
       );
     });
 
+    it("a master whose host loses power is replaced at R3, and fenced when it returns", async () => {
+      const site = await openSite();
+      const [first, second] = site.hosts;
+      await site.runOnAll(`printf '%s\\n' 'bind 0.0.0.0' 'protected-mode no' 'repl-diskless-sync-delay 0' 'repl-ping-replica-period 1' 'repl-timeout 8' >> /etc/redis/redis.conf
+[ $N = 1 ] || echo "replicaof $ADDRESS1 6379" >> /etc/redis/redis.conf; systemctl --quiet add-wants multi-user.target redis-server; systemctl start redis-server`);
+      await site.waitFor(first, `printf 'set a 1\\nwait 2 500\\n' | ${cli}`, "OK\n2");
+      const console = site.openConsole();
+      await addCluster(console, second.name, engine, 3);
+      await site.lab.faults.switchOff(first.name);
+      const down = await console.until((now) => targetsOf(now, `${engine}/failover`).length > 0, 120_000);
+      const [candidate = ""] = targetsOf(down, `${engine}/failover`);
+      const plan = await console.plan(`${engine}/failover`, candidate);
+      expect(plan).toMatchObject({ plan: { risk: "R3" } });
+      expect(JSON.stringify(plan)).toContain("warning.unfenced");
+      await recover(console, "failover", candidate);
+      await site.lab.faults.switchOn(first.name);
+      expect(targetsOf(await waitForFinding(console, "SeveralMasters"), `${engine}/fence`)[0]).toBe(first.name);
+      await recover(console, "fence", first.name);
+      await recover(console, "rejoin", first.name);
+      await waitUntilGreen(console);
+      expect(await site.run(first, `${cli} get a`)).toBe("1\n");
+    });
+
+    it("Debian's default single server is found by a sudo login, restarted and started with its data", async () => {
+      const site = await openSite();
+      const [host] = site.hosts;
+      await site.run(host, `systemctl start redis-server; ${cli} set a 1`);
+      const console = site.openConsole({ account: "admin" });
+      await addCluster(console, host.name, engine, 1);
+      await recover(console, "restart-server", host.name);
+      await site.run(host, "systemctl stop redis-server");
+      expect(verdict(await waitForFinding(console, "NoMaster"))).toEqual([`critical ${engine}/NoMaster`]);
+      await recover(console, "start-server", host.name);
+      expect(await site.run(host, `${cli} get a`)).toBe("1\n");
+    });
+
     it("containers with a published port that differs from the server's own", async () => {
       const site = await openSite();
       const [first, second, third] = site.hosts;
