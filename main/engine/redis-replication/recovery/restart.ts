@@ -161,7 +161,7 @@ export const rollingRestart: RecoveryAction<ReplicationSnapshot> = {
   plan: (snapshot, target) => {
     const plan = restartInTurns.plan(snapshot, target);
     // The old master would come back as a second master if its new role could not be saved.
-    const causes = plan.warnings.filter(({ code }) => code.startsWith("redis-replication/unsaved."));
+    const causes = plan.warnings.filter(({ code }) => code.includes("/unsaved."));
     const unsaved = causes.length > 0 ? [sentence("redis-replication/rolling-unsaved"), ...causes] : [];
     return {
       ...plan,
