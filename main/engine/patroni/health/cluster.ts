@@ -2,7 +2,7 @@ import { sentence } from "../../../../contract/sentence";
 import { candidatesOf, listedSynchronous, mayBeCandidates } from "../candidates";
 import { each, evidenceOf, names, whole, wholeOrDoubt, type Rule } from "./rule";
 import { answering, soleLeader } from "../snapshot";
-import { isStoreGone, storeSaid } from "../store";
+import { isStoreGone, isWitness, storeSaid } from "../store";
 
 const flappingChanges = 3;
 const dayMs = 24 * 60 * 60_000;
@@ -58,7 +58,7 @@ export const clusterRules: readonly Rule[] = [
       const { lost, isLost } = storeSaid(snapshot);
       if (lost === 0 || isLost) return [];
       return snapshot.members
-        .filter(({ store, reachability }) => reachability.state === "reachable" && isStoreGone(store))
+        .filter((member) => isWitness(member) && isStoreGone(member.store))
         .map(({ member, site, store }) => ({
           subject: { kind: "member", member },
           facts: {
