@@ -739,6 +739,8 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     const written = fed(
       `n=0; while [ -e ${busy} ]; do n=$((n+1)); echo "insert into at_work values ($n);"; sleep 0.1; done; echo "select max(n) = count(*) and count(*) > 100 from at_work; drop table at_work;"`,
     );
+    // The writer must be connected before the lock keeps new clients out.
+    await expect.poll(() => sql(first, "select count(*) > 0 from at_work"), { timeout: 60_000 }).toBe("t\n");
     // As VACUUM FULL of it would: whoever connects waits for this table, on the standbys too.
     const held = fed(
       `echo "begin; lock table pg_database in access exclusive mode;"; while [ -e ${busy} ]; do sleep 0.2; done; echo "commit;"`,
@@ -748,6 +750,10 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       return (await Promise.all([written, held]))[0];
     };
     mend.push(over);
+    // A standby answers until it has replayed the lock, and a poll in that gap reports the primary as feeding it (silent.feeds).
+    const isBlocked = "cd /; timeout 1 runuser -u postgres -- psql -qXc ''; pgrep -f 'startup [w]aiting'";
+    for (const host of all)
+      await expect.poll(async () => (await lab.attempt(host, isBlocked)).code, { timeout: 60_000 }).toBe(0);
     const reasons = new Set<unknown>();
     const atWork = "postgresql/silent.works";
     for (const until = Date.now() + 90_000; !reasons.has(atWork) && Date.now() < until;) {
