@@ -50,15 +50,18 @@ describe("the store of the leader key", () => {
   it.each([
     [false, []],
     [true, ["patroni/StoreUnwell"]],
-  ])("is not blamed for hosts that were just cut off from this computer (the third's is slow: %s)", (isSlow, expected) => {
-    const timeOut = ({ evidence }) => ({ kind: "failed", reason: sentence("ssh/deadline", {}), evidence }) as const;
-    const members = healthy.map((one, index) => {
-      const failed = Object.entries(one.readings).filter(([probe]) => index > 0 || (isSlow && probe === "store"));
-      const readings = Object.fromEntries(failed.map(([probe, reading]) => [probe, timeOut(reading)]));
-      return { ...one, readings: { ...one.readings, ...readings } };
-    });
-    expect(codesOf(members).filter((code) => /Store(Lost|Unwell)/.test(code))).toEqual(expected);
-  });
+  ])(
+    "is not blamed for hosts that were just cut off from this computer (the third's is slow: %s)",
+    (isSlow, expected) => {
+      const timeOut = ({ evidence }) => ({ kind: "failed", reason: sentence("ssh/deadline", {}), evidence }) as const;
+      const members = healthy.map((one, index) => {
+        const failed = Object.entries(one.readings).filter(([probe]) => index > 0 || (isSlow && probe === "store"));
+        const readings = Object.fromEntries(failed.map(([probe, reading]) => [probe, timeOut(reading)]));
+        return { ...one, readings: { ...one.readings, ...readings } };
+      });
+      expect(codesOf(members).filter((code) => /Store(Lost|Unwell)/.test(code))).toEqual(expected);
+    },
+  );
 
   it("is lost when each member's own is silent", () => {
     expect(codesOf(withStore(healthy, () => "127.0.0.1"))).toContain("patroni/StoreLost");

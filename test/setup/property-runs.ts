@@ -10,4 +10,5 @@ export function chooseLength<T>(lengths: { readonly short: T; readonly long: T }
 
 // With a fixed seed a commit passes or fails the same way everywhere. fast-check prints the seed of a failure.
 const seed = process.env.EVENKEEL_SEED ?? (isLongRun ? undefined : "1");
+if (seed !== undefined && !/^-?\d+$/.test(seed)) throw new Error(`EVENKEEL_SEED must be an integer, not "${seed}".`);
 if (seed !== undefined) fc.configureGlobal({ ...fc.readConfigureGlobal(), seed: Number(seed) });

@@ -106,10 +106,19 @@ async function runPlan({ phases, all, summary, outcomes }: Plan): Promise<Outcom
   }
   const hasUnitTests = options.afterNpmTest === true || phases.flat(2).some(({ name }) => name === "unit");
   const labTitles = all.map(({ title }) => title);
-  if (hasUnitTests || labTitles.length > 0) results.push(evaluateCheck(checkEnginesPage(labTitles, hasUnitTests)));
+  if (hasUnitTests || labTitles.length > 0) results.push(checkPage(labTitles, hasUnitTests));
   const outcome = addOutcomes(results);
   if (tier === "default") writeFileSync(npmTestOutcome, JSON.stringify(outcome));
   return outcome;
+}
+
+function checkPage(labTitles: readonly string[], hasUnitTests: boolean): Outcome {
+  try {
+    return evaluateCheck(checkEnginesPage(labTitles, hasUnitTests));
+  } catch (error) {
+    // A malformed test title must not cost the summary of the whole run.
+    return evaluateCheck([String(error)]);
+  }
 }
 
 function readNpmTestOutcome(): Outcome {

@@ -17,7 +17,11 @@ export function storeSaid(snapshot: PatroniSnapshot): {
   return {
     asked: told.length,
     lost,
-    isLost: lost > 0 && lost === told.length && !isOneTimeout && !(isOneAddress && told.length > 1 && soleLeader(snapshot) !== null),
+    isLost:
+      lost > 0 &&
+      lost === told.length &&
+      !isOneTimeout &&
+      !(isOneAddress && told.length > 1 && soleLeader(snapshot) !== null),
   };
 }
 
