@@ -49,14 +49,14 @@ const placementFindings =
 const dataFindings = new RegExp(
   [
     // Data that is lost, damaged or unavailable.
-    "Blocks(?:Missing|Corrupt|UnderReplicated)|Corrupt|Checksum|Digest|KeysDiffer|RevisionsDiffer|RowsRefused|SlotsUnowned|SlotOpen",
+    "Blocks(?:Missing|Corrupt|UnderReplicated|Unavailable)|Corrupt|Checksum|Digest|KeysDiffer|RevisionsDiffer|RowsRefused|SlotsUnowned|SlotOpen",
     "Partitions(?:Offline|ReadOnly|LackReplicas|AtMinimum|NotTold)|Shard(?:NotServed|Without)|LogDirectoryFailed|VolumeFailed",
     // Replication that lags or has stopped.
     "Lagging|(?:Replay|Server|Member|Apply|Standby|Timeline|Controllers)Behind|ReplayPaused|StandbySilent|NotStreaming|NotSynced|Unfed",
     "Replica(?:LinkDown|Astray|Copying)|LastReplicas|LastCopies|Synchronous|SlotLost|Journal(?:NodesSkipped|Empty|QuorumLost)",
-    "RepairOverdue|HintsOld|TransactionHangs|PreparedTransactionOld|CutOff",
+    "TopicNotReplicated|NoDataNode|RepairOverdue|HintsOld|TransactionHangs|PreparedTransactionOld|CutOff",
     // Members that follow different leaders or histories.
-    "/Two[A-Z]|Split|Disagree|FollowsAnother|OfAnotherCluster|RingOfItsOwn|ServesAlone|MasterNotAsTold",
+    "/Two[A-Z]|Split|Disagree|FollowsAnother|Of(?:Ano|O)therCluster|RingOfItsOwn|ServesAlone|MasterNotAsTold",
     "(?:Views|Lists|Epochs|Schemas|Timeline|Identifier|ClusterId)Differ",
   ].join("|"),
 );
