@@ -59,7 +59,7 @@ export function createTakeReadings(parts: TakeParts): TakeReadings {
       const isFresh = earlier !== undefined && ageMs >= 0 && ageMs < keptMs(earlier.reading, probe.everyMs ?? 0);
       if (probe.asked === (purpose === "recovery" ? "in-cycles" : "for-recoveries"))
         return [name, leftOut(parts, access, id, probe, "probe/asked-seldom")];
-      return [name, isFresh ? earlier : await take(parts, access, id, probe)];
+      return [name, isFresh ? earlier : await takeDespiteHidepid(parts, access, id, probe)];
     };
     const all = Object.entries(probes);
     const first = await Promise.all(all.filter(([, probe]) => !comesLater(probe)).map(ask));
@@ -105,6 +105,29 @@ function leftOut(parts: TakeParts, access: NodeAccess, id: EvidenceId, probe: Pr
     rawBytes: 0,
   };
   return { reading: { kind: "not-there", reason: sentence(why), evidence }, raw: "" };
+}
+
+const hiddenCodes: readonly string[] = ["probe/processes-hidden", "probe/processes-closed"];
+const hidepidProbe: Probe<boolean> = {
+  ask: { kind: "read", script: "[ -r /proc/1/stat ] || echo hidden" },
+  parse: (text) => text.trim() === "hidden",
+};
+
+/** Repeats a read in root's persistent shell if `hidepid` hid its process. If sudo refuses, the login's own reading stands. */
+async function takeDespiteHidepid(
+  parts: TakeParts,
+  access: NodeAccess,
+  id: EvidenceId,
+  probe: Probe<unknown>,
+): Promise<Taken> {
+  const asLogin = await take(parts, access, id, probe);
+  const { ask } = probe;
+  const { reading } = asLogin;
+  if (ask.kind !== "read" || reading.kind !== "not-there" || !hiddenCodes.includes(reading.reason.code)) return asLogin;
+  const hidepid = (await take(parts, access, id, hidepidProbe)).reading;
+  if (hidepid.kind !== "value" || hidepid.value !== true) return asLogin;
+  const asRoot = await take(parts, access, id, { ...probe, ask: { ...ask, runAs: "root" } });
+  return asRoot.reading.kind === "failed" ? asLogin : asRoot;
 }
 
 async function take(parts: TakeParts, access: NodeAccess, id: EvidenceId, probe: Probe<unknown>): Promise<Taken> {

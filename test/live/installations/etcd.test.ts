@@ -192,9 +192,10 @@ END
     expect(await refusal(app, restart, other.name)).toMatch(/rc-local.service, which runs other programs too/);
   });
 
-  it("as a single server under a user unit", async () => {
+  it("as a single server under a user unit, on a host with hidepid", async () => {
     const site = await openSite();
     const [host] = site.hosts;
+    await site.addLogin("viewer");
     await site.addLogin("kv");
     await site.run(
       host,
@@ -212,6 +213,15 @@ END
     await site.run(host, "kill -9 $(pidof etcd)");
     await untilStopped(app, "etcd/MemberStopped");
     expect(outcome(await app.recover(restart, host.name))).toBe("done");
+
+    await site.run(host, "mount -o remount,hidepid=2 /proc");
+    const blind = await site.openConsole({ account: "viewer" }).discover(host.name);
+    expect(blind.problems.map(({ code }) => code)).toContain("control/hidepid");
+    const asAdmin = site.openConsole({ account: "admin" });
+    await asAdmin.findAndKeep(host.name, "etcd");
+    await site.run(host, "kill -9 $(pidof etcd)");
+    await untilStopped(asAdmin, "etcd/MemberStopped");
+    expect(outcome(await asAdmin.recover(restart, host.name))).toBe("done");
   });
 
   it("a fenced container stays down across a reboot, and a start lifts the fence", async () => {
