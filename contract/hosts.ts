@@ -12,9 +12,21 @@ export const importedHostSchema = z.object({
 });
 export type ImportedHost = z.infer<typeof importedHostSchema>;
 
-export const importFormats = ["ansible-ini", "ansible-yaml", "csv", "ssh-config"] as const;
+export const importFormats = ["ansible-ini", "ansible-yaml", "ansible-toml", "csv", "xlsx", "host-list", "etc-hosts", "clush-groups", "ssh-config"] as const;
 export const importFormatSchema = z.enum(importFormats);
 export type ImportFormat = z.infer<typeof importFormatSchema>;
+
+export const columnMeanings = ["name", "address", "user", "port", "key", "jump", "groups", "ignore"] as const;
+const columnMeaningSchema = z.enum(columnMeanings);
+export type ColumnMeaning = z.infer<typeof columnMeaningSchema>;
+
+/** The operator's meaning for a column of a table, which is named by its heading or by its number from 1. */
+export const columnChoiceSchema = z.object({ column: z.string().min(1).max(100), meaning: columnMeaningSchema }).strict();
+export type ColumnChoice = z.infer<typeof columnChoiceSchema>;
+
+/** How a column was understood. `example` is its first value, and empty for a column of passwords. */
+const importColumnSchema = z.object({ heading: z.string(), meaning: columnMeaningSchema, example: z.string() });
+export type ImportColumn = z.infer<typeof importColumnSchema>;
 
 /** Something in the file that is not taken as it stands there; `what` says also what to do. */
 export const importProblemSchema = z.object({
@@ -45,6 +57,10 @@ export const importPreviewSchema = z.object({
   importId: z.string(),
   path: z.string(),
   format: importFormatSchema,
+  /** Null for anything but a text file. */
+  encoding: z.string().nullable(),
+  /** Empty for anything but a table. */
+  columns: z.array(importColumnSchema),
   added: z.array(importedHostSchema),
   changed: z.array(z.object({ host: importedHostSchema, changes: z.array(hostChangeSchema) })),
   gone: z.array(goneHostSchema),

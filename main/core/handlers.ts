@@ -59,7 +59,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     hosts: parts.hosts,
     clusters: () => parts.inventory.read(),
     choosePath: () => parts.core.shell.chooseOpenPath(),
-    read: (path, format) =>
+    read: (path, format, columns) =>
       readHosts(path, format, {
         path: parts.sshConfigPath,
         read: async () => {
@@ -69,7 +69,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
           );
           return { hosts: listHosts(config), refused: refusedLines };
         },
-      }),
+      }, columns),
     newId: randomUUID,
     refuseWhileRecovering: () => refuseWhileRecovering("request/import-recovering"),
     changed: followHosts,
@@ -209,7 +209,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     "cluster:then": ({ clusterId, atMs }) => knownAt(parts, clusterOf(clusterId).clusterId, atMs),
     "fleet:then": ({ atMs }) => fleetAt(parts, atMs),
     "hosts:list": async () => [...knownHosts(parts, await parts.config())],
-    "hosts:preview-import": ({ format }) => imports.preview(format),
+    "hosts:preview-import": (request) => imports.preview(request),
     "hosts:accept-import": ({ importId }) => imports.accept(importId),
     "discovery:start": (argument) => findCluster(parts, argument),
     "discovery:keep": async ({ name, cluster }) => {

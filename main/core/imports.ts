@@ -1,4 +1,5 @@
-import type { ImportedHost, ImportFormat, ImportOutcome, ImportPreview } from "../../contract/hosts";
+import type { Takes } from "../../contract/channels";
+import type { ColumnChoice, ImportedHost, ImportFormat, ImportOutcome, ImportPreview } from "../../contract/hosts";
 import type { Cluster, Login } from "../../contract/inventory";
 import { sentence } from "../../contract/sentence";
 import { acceptHosts, compareHosts, type HostDifference } from "../import/compare-hosts";
@@ -9,7 +10,7 @@ import { RequestError } from "./answer";
 
 export interface ImportDesk {
   /** Lets a person choose a file and gives what accepting it would change; null when none was chosen. */
-  preview(format: ImportFormat | null): Promise<ImportPreview | null>;
+  preview(request: Takes<"hosts:preview-import">): Promise<ImportPreview | null>;
   /** Applies what the preview of that id showed, and nothing else. Throws RequestError while a recovery is under way, or when the kept hosts are not what they were. */
   accept(importId: string): Promise<ImportOutcome>;
 }
@@ -18,7 +19,7 @@ export interface ImportParts {
   readonly hosts: Document<ImportedHost[]>;
   readonly clusters: () => readonly Cluster[];
   readonly choosePath: () => Promise<string | null>;
-  readonly read: (path: string, format: ImportFormat | null) => Promise<ReadFile>;
+  readonly read: (path: string, format: ImportFormat | null, columns: readonly ColumnChoice[]) => Promise<ReadFile>;
   readonly newId: () => string;
   /** Throws RequestError while a recovery anywhere is owed an answer. */
   readonly refuseWhileRecovering: () => void;
@@ -37,14 +38,16 @@ export function createImportDesk(parts: ImportParts): ImportDesk {
     compareHosts(now, found, path, clustersOf);
 
   return {
-    preview: async (asked) => {
-      const path = await parts.choosePath();
+    preview: async ({ format: asked, columns = [], isSameFile }) => {
+      const path = isSameFile === true && shown !== null ? shown.preview.path : await parts.choosePath();
       if (path === null) return null;
-      const { format, found } = await parts.read(path, asked);
+      const { format, encoding = null, found } = await parts.read(path, asked, columns);
       const preview: ImportPreview = {
         importId: parts.newId(),
         path,
         format,
+        encoding,
+        columns: [...(found.columns ?? [])],
         ...differenceOf(parts.hosts.read(), found, path),
         unreadable: [...found.unreadable],
         notTaken: [...found.notTaken],

@@ -1,116 +1,37 @@
 import { parse } from "csv-parse/sync";
-import type { ImportedHost, ImportProblem } from "../../contract/hosts";
-import { isHostName, loginFrom } from "./ansible-hosts";
-import { nothingRead, problem, type FoundHosts } from "./found";
+import type { ColumnChoice, ImportProblem } from "../../contract/hosts";
+import { problem, type FoundHosts } from "./found";
+import { countHeadings, maxRowsBeforeHeadings } from "./table-columns";
+import { maxHostRows, readTable, type Row } from "./table-hosts";
 import { TooMuch } from "./too-much";
 
-type Column = "name" | "host" | "user" | "port" | "identityFile" | "jump" | "groups";
-
-/** What a column may be called, without regard to case, blanks and `_`. */
-const columnNames: Readonly<Record<string, Column>> = {
-  name: "name",
-  hostname: "name",
-  alias: "name",
-  host: "host",
-  address: "host",
-  ip: "host",
-  ansiblehost: "host",
-  user: "user",
-  username: "user",
-  ansibleuser: "user",
-  port: "port",
-  sshport: "port",
-  ansibleport: "port",
-  identityfile: "identityFile",
-  keyfile: "identityFile",
-  key: "identityFile",
-  jump: "jump",
-  proxyjump: "jump",
-  bastion: "jump",
-  group: "groups",
-  groups: "groups",
-};
-
-/** The parser makes an error, which takes its time, of each row that has not as many fields as the first. */
-const mostRows = 50_000;
-
-interface Row {
-  readonly record: readonly string[];
-  readonly line: number;
-}
+const maxRows = maxHostRows + maxRowsBeforeHeadings + 1;
+/** A space stands for any run of blanks, as in a table that is aligned for reading. */
+const separators = [",", ";", "\t", "|", "，", " "];
 
 /**
- * Reads a table of hosts whose first line names the columns; separated by commas, semicolons or tabs, quoted as RFC 4180 says.
+ * Reads a table in a text file, quoted as RFC 4180 says. Throws TooMuch if it has too many rows.
  * ```
  * name;address;user;port;jump;groups
  * db01;10.0.0.1;ops;2222;bastion;"db, prod"
  * ```
- * Throws TooMuch where it has more rows than can be read.
  */
-export function readCsvHosts(text: string, file: string): FoundHosts {
-  const unreadable: ImportProblem[] = [];
-  const rows = rowsOf(text, file, unreadable);
-  const [head, ...body] = rows;
-  const columns = (head?.record ?? []).map((name) => columnOf(name));
-  const nameColumn = columns.includes("name") ? "name" : "host";
-  if (head === undefined || !columns.includes(nameColumn))
-    return nothingRead(problem({ file, line: head?.line ?? 1 }, "import/csv-no-name"));
-  const twice = columns.find((column, at) => column !== undefined && columns.indexOf(column) !== at);
-  if (twice !== undefined) return nothingRead(problem({ file, line: head.line }, "import/csv-column-twice"));
-  const notTaken = columns.flatMap((column, at) =>
-    column === undefined
-      ? [problem({ file, line: head.line }, "import/csv-column", { column: head.record[at] ?? "" })]
-      : [],
-  );
-  const places = new Map(columns.flatMap((column, at) => (column === undefined ? [] : [[column, at] as const])));
-  const isBroken = unreadable.length > 0;
-  const hosts = new Map<string, ImportedHost>();
-  const unreadHosts = new Set<string>();
-  let isNameless = false;
-  for (const { record, line } of body) {
-    const cell = (column: Column): string => record[places.get(column) ?? -1]?.trim() ?? "";
-    const name = cell(nameColumn);
-    const read = record.length === columns.length ? hostFrom(name, cell, file) : null;
-    if (read === null || hosts.has(name)) {
-      const code = read === null ? "import/csv-row" : "import/csv-name-twice";
-      unreadable.push(problem({ file, line }, code, { name, found: record.length, expected: columns.length }));
-      // Of two rows with one name neither is the right one.
-      hosts.delete(name);
-      unreadHosts.add(name);
-      isNameless ||= name === "";
-    } else if (!unreadHosts.has(name)) hosts.set(name, read);
-  }
-  return {
-    hosts: [...hosts.values()],
-    unreadHosts: [...unreadHosts],
-    isPartial: isBroken || isNameless,
-    unreadable,
-    notTaken,
-  };
+export function readCsvHosts(text: string, file: string, choices: readonly ColumnChoice[]): FoundHosts {
+  const brokenRows: ImportProblem[] = [];
+  return readTable(splitRows(text, file, brokenRows), file, choices, brokenRows);
 }
 
-function columnOf(written: string): Column | undefined {
-  const name = written
-    .trim()
-    .toLowerCase()
-    .replace(/[\s_-]/g, "");
-  return Object.hasOwn(columnNames, name) ? columnNames[name] : undefined;
-}
-
-function hostFrom(name: string, cell: (column: Column) => string, file: string): ImportedHost | null {
-  const orNull = (column: Column): string | null => (cell(column) === "" ? null : cell(column));
-  const login = loginFrom({
-    host: orNull("host") ?? name,
-    user: orNull("user"),
-    port: orNull("port"),
-    identityFile: orNull("identityFile"),
-    jump: orNull("jump"),
+/** Returns the separator under which one of the first lines has the most known headings, and their number. */
+export function detectSeparator(text: string): { readonly separator: string; readonly headingCount: number } {
+  const lines = text.slice(0, 64 << 10).split(/[\r\n]+/, maxRowsBeforeHeadings + 1);
+  const candidates = separators.map((separator) => {
+    const rows = lines.map((line) => line.replaceAll('"', "").trim().split(separator === " " ? /\s+/ : separator));
+    // Prose is separated by spaces too, so that line must consist of nothing but headings.
+    const counts = rows.map((cells) => (separator === " " && countHeadings(cells) < cells.length ? 0 : countHeadings(cells)));
+    const cellCount = separator === " " ? 0 : rows.reduce((sum, cells) => sum + cells.length, 0);
+    return { separator, headingCount: Math.max(...counts), cellCount };
   });
-  if (login === null || !isHostName(name)) return null;
-  const groups = cell("groups")
-    .split(/[,;|\s]+/)
-    .filter((group) => group !== "");
-  return { name, login, groups: [...new Set(groups)].sort(), source: file };
+  return candidates.reduce((best, one) => ((one.headingCount - best.headingCount || one.cellCount - best.cellCount) > 0 ? one : best));
 }
 
 function quoteProblem(code: string | undefined): string {
@@ -124,41 +45,39 @@ function quoteProblem(code: string | undefined): string {
   }
 }
 
-function rowsOf(written: string, file: string, unreadable: ImportProblem[]): readonly Row[] {
+function splitRows(written: string, file: string, brokenRows: ImportProblem[]): readonly Row[] {
   let skipped = 0;
-  // Excel may say in a line of its own what stands between the fields: `sep=;`
-  const said = /^sep=(.)(?=\r?\n)/i.exec(written);
-  const text = said === null ? written : written.slice(said[0].length);
-  const rows: unknown = parse(text, {
-    to: mostRows + 1,
-    delimiter: said?.[1] ?? separatorOf(text),
-    // A table that several programs wrote to may have them all.
+  // Excel may name the separator in a line of its own: `sep=;`
+  const declared = /^sep=(.)(?=\r?\n)/i.exec(written);
+  const separator = declared?.[1] ?? detectSeparator(written).separator;
+  const body = written.slice(declared?.[0].length ?? 0);
+  const text = separator === " " ? body.replace(/[ \t]+/g, " ").replace(/^ | $/gm, "") : body;
+  const parsed: unknown = parse(text, {
+    to: maxRows + 1,
+    delimiter: separator,
+    // A table that several programs wrote to may have all three.
     record_delimiter: ["\r\n", "\n", "\r"],
     info: true,
     relax_column_count: true,
+    trim: separator !== "\t" && separator !== " ",
     skip_empty_lines: true,
-    // Rows that hold blanks and separators alone, as spreadsheets leave them.
+    // Spreadsheets leave rows that hold only blanks and separators.
     skip_records_with_empty_values: true,
     skip_records_with_error: true,
     on_skip: (error) => {
       skipped += 1;
-      if (skipped > mostRows) throw new TooMuch();
+      if (skipped > maxRows) throw new TooMuch();
       const line = typeof error?.lines === "number" ? error.lines : null;
-      // What the parser stumbles over after the first mark of a row says nothing new.
-      if (unreadable.at(-1)?.line !== line || line === null)
-        unreadable.push(problem({ file, line }, "import/csv-broken", { problem: quoteProblem(error?.code) }));
+      // Only the first error of a row is informative.
+      if (brokenRows.at(-1)?.line !== line || line === null)
+        brokenRows.push(problem({ file, line }, "import/csv-broken", { problem: quoteProblem(error?.code) }));
       return undefined;
     },
   });
-  if ((rows as readonly unknown[]).length > mostRows) throw new TooMuch();
-  return (rows as readonly { readonly record: readonly string[]; readonly info: { readonly lines: number } }[]).map(
-    ({ record, info }) => ({ record, line: info.lines }),
-  );
-}
-
-/** The one that the line of column names holds most of. */
-function separatorOf(text: string): string {
-  const head = text.replace(/^[\r\n]+/, "").split(/[\r\n]/, 1)[0] ?? "";
-  const counted = [",", ";", "\t"].map((separator) => ({ separator, count: head.split(separator).length }));
-  return counted.reduce((best, one) => (one.count > best.count ? one : best)).separator;
+  const records = parsed as readonly { readonly record: readonly string[]; readonly info: { readonly lines: number } }[];
+  if (records.length > maxRows) throw new TooMuch();
+  // A comment, or the rule under the headings of a Markdown table. Some tools write the headings themselves as a comment.
+  const isDecoration = (cells: readonly string[]): boolean =>
+    (/^#(?:\D|$)/.test(cells[0] ?? "") && countHeadings(cells) < 2) || cells.every((cell) => /^[-=+:\s]*$/.test(cell));
+  return records.filter(({ record }) => !isDecoration(record)).map(({ record, info }) => ({ cells: record, line: info.lines }));
 }

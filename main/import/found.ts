@@ -1,4 +1,4 @@
-import type { ImportedHost, ImportProblem } from "../../contract/hosts";
+import type { ImportColumn, ImportedHost, ImportProblem } from "../../contract/hosts";
 import { sentence, type Fact, type Code } from "../../contract/sentence";
 
 /** Where something stands in a file; lines are counted from 1. */
@@ -16,6 +16,8 @@ export interface FoundHosts {
   readonly isPartial: boolean;
   readonly unreadable: readonly ImportProblem[];
   readonly notTaken: readonly ImportProblem[];
+  /** Only for a table. */
+  readonly columns?: readonly ImportColumn[];
 }
 
 export function problem(

@@ -16,6 +16,7 @@ import { useDidUpdate } from "@mantine/hooks";
 import { useRef, useState, type ReactElement, type ReactNode } from "react";
 import {
   importFormats,
+  type ColumnChoice,
   type HostChange,
   type ImportedHost,
   type ImportFormat,
@@ -27,6 +28,7 @@ import type { Sentence } from "../../contract/sentence";
 import { visible } from "../../contract/visible";
 import { request } from "../api";
 import { useWords } from "../i18n/words";
+import { ImportColumns } from "./import-columns";
 import { changesOf, shownLogin } from "./import-hosts-model";
 
 /** From a file to kept hosts: what it would change is shown first, and only accepting it changes anything. */
@@ -61,11 +63,13 @@ function Import(): ReactElement {
     if (work === null) chooser.current?.focus({ preventScroll: true });
   }, [work]);
 
-  async function choose(): Promise<void> {
-    setWork("reading");
+  /** With `columns`, reads the same file again with these meanings. */
+  async function choose(columns?: readonly ColumnChoice[]): Promise<void> {
+    // The focus stays on the column that was changed.
+    if (columns === undefined) setWork("reading");
     setRefusal(null);
     const asked = format === "" ? null : (format as ImportFormat);
-    const found = await request("hosts:preview-import", { format: asked });
+    const found = await request("hosts:preview-import", columns ? { format: null, columns: [...columns], isSameFile: true } : { format: asked });
     setWork(null);
     if (!found.ok) return setRefusal(found.sentence);
     // A closed file dialog leaves what was shown before.
@@ -117,7 +121,7 @@ function Import(): ReactElement {
       </Group>
       <div aria-live="polite">
         {outcome !== null && <Alert color="green">{word("ui/import.done", { ...outcome })}</Alert>}
-        {preview !== null && <Preview preview={preview} />}
+        {preview !== null && <Preview preview={preview} changeColumns={(columns) => void choose(columns)} />}
       </div>
       {(refusal !== null || isToApply) && (
         <Stack className="dialog-foot" gap="sm">
@@ -144,7 +148,7 @@ function Import(): ReactElement {
   );
 }
 
-function Preview({ preview }: { readonly preview: ImportPreview }): ReactElement {
+function Preview({ preview, changeColumns }: { readonly preview: ImportPreview; readonly changeColumns: (columns: readonly ColumnChoice[]) => void }): ReactElement {
   const { word, said } = useWords();
   const { added, changed, gone, unchangedCount, unreadable, notTaken } = preview;
   const isSame = changesOf(preview).total === 0;
@@ -153,7 +157,9 @@ function Preview({ preview }: { readonly preview: ImportPreview }): ReactElement
     <Stack>
       <Text size="sm">
         <Code>{visible(preview.path)}</Code> {word(`ui/import.format.${preview.format}`)}
+        {preview.encoding !== null && ` · ${preview.encoding}`}
       </Text>
+      <ImportColumns columns={preview.columns} change={changeColumns} />
       {isNothing && (
         <Alert color="orange">{word(unreadable.length > 0 ? "ui/import.nothing-read" : "ui/import.no-hosts")}</Alert>
       )}

@@ -271,9 +271,9 @@ j ansible_ssh_common_args='-J -oProxyCommand=x'
     const codeOf = async (path: string): Promise<string> =>
       (await readHosts(path, null, own)).found.unreadable.map(({ what }) => what.code).join();
     expect(await codeOf(program)).toBe("import/is-program");
-    expect(await codeOf(directory)).toBe("import/is-directory");
+    expect(await codeOf(directory)).toBe("import/is-program");
     expect(await codeOf(join(directory, "none"))).toBe("import/no-file");
-    expect(await codeOf(put("utf16.ini", Buffer.from("\ufeffname\r\na\r\n", "utf16le")))).toBe("import/not-text");
+    expect(await codeOf(put("picture.ini", Buffer.from("89504e470d0a1a0a0000000d", "hex")))).toBe("import/not-text");
     expect(await codeOf(put("sealed.yml", "$ANSIBLE_VAULT;1.1;AES256\n61\n"))).toBe("import/file-sealed");
     expect(await codeOf(put("plugin.yml", "plugin: aws_ec2\n"))).toBe("import/yaml-plugin");
     expect(await codeOf(put("ssh_config", "Host a\n"))).toBe("import/ssh-config-elsewhere");
@@ -315,11 +315,11 @@ describe("hosts of tables and of ssh_config", () => {
     expect(Object.keys(logins(found))).toEqual(["a"]);
     expect(said(found.unreadable)).toEqual([
       [9, "import/csv-broken"],
-      [3, "import/csv-row"],
+      [3, "import/port-invalid"],
       [4, "import/csv-row"],
       [6, "import/csv-name-twice"],
-      [7, "import/csv-row"],
-      [8, "import/csv-row"],
+      [7, "import/address-invalid"],
+      [8, "import/row-no-host"],
     ]);
     expect(said((await read("no.csv", "rack,user\nr1,ops\n")).unreadable)).toEqual([[1, "import/csv-no-name"]]);
     expect(said((await read("two.csv", "host,ip,name\n")).unreadable)).toEqual([[1, "import/csv-column-twice"]]);

@@ -1,6 +1,7 @@
 import type { KnownHost, Login } from "../../../contract/inventory";
 import { visible } from "../../../contract/visible";
 import { SshError } from "../ssh-error";
+import { asksForFinalPass, selectBlocks } from "./block-index";
 import { hopsOf, portOf } from "./jump-hops";
 import { criteriaHold, matchesList, type Candidate } from "./match-criteria";
 import type { ResolvedLogin, SystemSshKeyword, SystemSshNeed } from "./resolved-login";
@@ -218,7 +219,8 @@ function collect(config: SshConfig, login: Login): Collected {
   const found = new Map<string, Found[]>();
   let undecided: SystemSshNeed | null = null;
   const take = (blocks: readonly Block[], isFinal: boolean): void => {
-    for (const { condition, at, entries } of blocks) {
+    const name = isFinal ? (found.get("hostname")?.[0]?.words[0] ?? login.host) : login.host;
+    for (const { condition, at, entries } of selectBlocks(blocks, name)) {
       const hostName = found.get("hostname")?.[0]?.words[0]?.replaceAll("%h", login.host) ?? login.host;
       const user = login.user ?? found.get("user")?.[0]?.words[0] ?? config.desktop.user;
       // Decided once, where the block begins: what it sets does not undo it.
@@ -247,7 +249,7 @@ function collect(config: SshConfig, login: Login): Collected {
     }
   };
   take(config.blocks, false);
-  if (everyBlock(config.blocks).some(({ condition }) => asksForFinalPass(condition))) {
+  if (asksForFinalPass(config.blocks)) {
     // The name found in the first pass is settled by then, also where it is the one that was asked for (ssh.c, 9.2).
     const at = found.get("hostname")?.[0]?.at ?? { file: "", line: 0 };
     found.set("hostname", [{ words: [hostNameIn(found, login)], at }]);
@@ -261,10 +263,6 @@ function collect(config: SshConfig, login: Login): Collected {
 function hostNameIn(found: Collected["found"], login: Login): string {
   const given = found.get("hostname")?.[0]?.words[0] ?? login.host;
   return given.replaceAll("%h", login.host).replaceAll("%%", "%").toLowerCase();
-}
-
-function asksForFinalPass(condition: Condition): boolean {
-  return condition.kind === "match" && condition.criteria.some(({ name }) => name === "final");
 }
 
 function everyBlock(blocks: readonly Block[]): readonly Block[] {

@@ -1,0 +1,39 @@
+import { isIP } from "node:net";
+
+export interface Address {
+  readonly host: string;
+  readonly user: string | null;
+  readonly port: string | null;
+}
+
+/** Removes what input methods and web pages leave in a cell: full-width forms, the Chinese full stop and invisible characters. */
+export function normalizeCell(text: string): string {
+  return text.normalize("NFKC").replaceAll("。", ".").replace(/\p{Cf}/gu, "").trim();
+}
+
+const placeholder = /^(?:n\.?a\.?|none|null|nil|tbd|todo|unknown|dhcp|无|暂无|待定|未知|未分配)$/i;
+const label = /^[\p{L}\p{N}_][\p{L}\p{N}_-]{0,62}$/u;
+
+export function isHostAddress(text: string): boolean {
+  if (isIP(text) !== 0) return true;
+  const labels = text.replace(/\.$/, "").split(".");
+  // A name never ends in a number: that is a mistyped IPv4 address, a range of them, or a sum.
+  const isNumeric = /^[\d-]+$/.test(labels.at(-1) ?? "") || /^(?:\d+\.){3}[^.]*$/.test(text);
+  return text.length <= 253 && !isNumeric && !placeholder.test(text) && labels.every((one) => label.test(one));
+}
+
+/** Parses `[ssh://][user@]host[:port]`, where the host may be an IPv6 address in brackets. Returns null for anything else. */
+export function parseAddress(cell: string): Address | null {
+  if (cell.length > 400) return null;
+  const text = normalizeCell(cell).replace(/^ssh:\/\//, "");
+  const at = text.lastIndexOf("@");
+  const user = at < 0 ? null : text.slice(0, at);
+  const rest = text.slice(at + 1);
+  // A colon in the user part would be a password.
+  if (user !== null && !/^[^\s:,;]+$/.test(user)) return null;
+  if (isIP(rest) === 6) return { host: rest, user, port: null };
+  const [, bracketed, plain, port = null] = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/.exec(rest) ?? [];
+  const host = bracketed ?? plain ?? "";
+  const isValid = bracketed === undefined ? isHostAddress(host) : isIP(host) === 6;
+  return isValid ? { host, user, port } : null;
+}

@@ -1,0 +1,72 @@
+// Inventories whose groups list their hosts and children by name: TOML, and the JSON that `ansible-inventory --list` prints.
+import { parse, TomlError } from "smol-toml";
+import { isRecord } from "../files/format-version";
+import { addChild, addHosts, addProblem, groupOf, setGroupVariable, type Inventory } from "./ansible-inventory";
+import type { Value } from "./ansible-value";
+import type { Position } from "./found";
+import { hostsOf } from "./host-pattern";
+
+export function readAnsibleToml(text: string, file: string, inventory: Inventory): void {
+  try {
+    readGroups(parse(text), { file, line: null }, inventory);
+  } catch (error) {
+    if (!(error instanceof TomlError)) throw error;
+    addProblem(inventory, { file, line: error.line }, "import/toml-broken");
+  }
+}
+
+/** Returns false, and reads nothing, if the text is not the output of `ansible-inventory --list` or of an inventory script. */
+export function readAnsibleList(text: string, file: string, inventory: Inventory): boolean {
+  if (!text.trimStart().startsWith("{")) return false;
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch (error) {
+    // YAML's flow style starts with a brace too, and its reader reports the line of a mistake.
+    if (error instanceof SyntaxError) return false;
+    throw error;
+  }
+  const listsNames = (group: unknown): boolean =>
+    Array.isArray(group) || (isRecord(group) && [group["hosts"], group["children"]].some(Array.isArray));
+  if (!isRecord(json) || !("_meta" in json || Object.values(json).some(listsNames))) return false;
+  const { _meta: meta, ...groups } = json;
+  readGroups(groups, { file, line: null }, inventory, isRecord(meta) ? meta["hostvars"] : undefined);
+  return true;
+}
+
+function readGroups(groups: object, at: Position, inventory: Inventory, hostVariables?: unknown): void {
+  for (const [group, body] of listEntries(groups)) {
+    groupOf(inventory, group);
+    if (!isRecord(body) && !Array.isArray(body)) addProblem(inventory, at, "import/yaml-no-group", { group });
+    for (const [section, content] of Array.isArray(body) ? [["hosts", body] as const] : listEntries(body)) {
+      if (typeof content !== "object" || !["vars", "hosts", "children"].includes(section))
+        addProblem(inventory, at, "import/yaml-section", { section, group });
+      else
+        for (const [name, value] of listEntries(content)) {
+          if (section === "vars") setGroupVariable(inventory, group, name, toValue(value, at), at);
+          else if (section === "hosts") addHost(inventory, group, name, value ?? (isRecord(hostVariables) ? hostVariables[name] : null), at);
+          else if (!addChild(inventory, group, name)) addProblem(inventory, at, "import/group-in-itself", { group, child: name });
+        }
+    }
+  }
+}
+
+function addHost(inventory: Inventory, group: string, pattern: string, variables: unknown, at: Position): void {
+  const found = hostsOf(pattern);
+  if (found === null) return addProblem(inventory, at, "import/host-pattern-broken", { pattern });
+  const values = listEntries(variables).map(([name, value]) => [name, toValue(value, at)] as const);
+  addHosts(inventory, group, { ...found, variables: new Map(values), at });
+}
+
+/** A list of names counts as a mapping without values. */
+function listEntries(value: unknown): readonly (readonly [string, unknown])[] {
+  if (Array.isArray(value)) return value.map((name) => [String(name), undefined]);
+  return isRecord(value) ? Object.entries(value) : [];
+}
+
+function toValue(value: unknown, at: Position): Value {
+  if (value === null || typeof value === "string" || typeof value === "number" || typeof value === "boolean")
+    return { kind: "plain", value, at };
+  if (isRecord(value) && "__ansible_unsafe" in value) return toValue(value["__ansible_unsafe"], at);
+  return { kind: isRecord(value) && "__ansible_vault" in value ? "vault" : "structure", at };
+}

@@ -1,0 +1,40 @@
+import { isUtf8 } from "node:buffer";
+import iconv from "iconv-lite";
+
+export interface Decoded {
+  readonly text: string;
+  readonly encoding: "UTF-8" | "UTF-16LE" | "UTF-16BE" | "GBK" | "Windows-1252";
+}
+
+/** Decodes a file in one of the encodings that spreadsheets and Windows editors save. Returns null if it is not text. */
+export function decodeText(bytes: Buffer): Decoded | null {
+  const encoding = detectEncoding(bytes);
+  const text = iconv.decode(bytes, encoding === "GBK" ? "gb18030" : encoding);
+  return text.includes("\0") ? null : { text, encoding };
+}
+
+function detectEncoding(bytes: Buffer): Decoded["encoding"] {
+  const start = bytes.toString("hex", 0, 4);
+  // Without a byte order mark, UTF-16 shows in the zero bytes of its ASCII characters.
+  if (/^fffe|^(?!00)..00(?!00)..00/.test(start)) return "UTF-16LE";
+  if (/^feff|^00(?!00)..00(?!00)../.test(start)) return "UTF-16BE";
+  if (isUtf8(bytes)) return "UTF-8";
+  return looksLikeGbk(bytes) ? "GBK" : "Windows-1252";
+}
+
+/**
+ * An umlaut followed by a letter is valid GBK too, but only as a rare character. Common Chinese characters have two bytes from 0xA1 up,
+ * which Western text hardly ever has.
+ */
+function looksLikeGbk(bytes: Buffer): boolean {
+  let common = 0;
+  let other = 0;
+  for (let at = 0; at < bytes.length; at += 1) {
+    const lead = bytes[at] ?? 0;
+    if (lead < 0x80) continue;
+    at += 1;
+    if (lead >= 0xa1 && (bytes[at] ?? 0) >= 0xa1) common += 1;
+    else other += 1;
+  }
+  return common > 2 * other;
+}

@@ -1,0 +1,28 @@
+// The range notation of pdsh, ClusterShell and Slurm: `db[01-03,07]`, `node[0-10/2]`.
+
+const maxNames = 10_000;
+const maxSetLength = 1_000;
+
+/** Splits at blanks, commas and semicolons, except inside brackets. */
+export function splitNodeSets(text: string): readonly string[] {
+  return text.match(/(?:\[[^[\]]*\]|[^\s,;，；])+/g) ?? [];
+}
+
+/** Returns the names of a set, or null if a range in it is malformed or too long. */
+export function expandNodeSet(set: string): readonly string[] | null {
+  if (set.length > maxSetLength) return null;
+  const [, head, ranges, tail] = /^([^[]*)\[([\d,/-]+)\](.*)$/.exec(set) ?? [];
+  if (head === undefined || ranges === undefined || tail === undefined) return [set];
+  const numbers = ranges.split(",").map(expandRange);
+  const tails = expandNodeSet(tail);
+  if (tails === null || !numbers.every((one) => one !== null)) return null;
+  const all = numbers.flat();
+  return all.length * tails.length > maxNames ? null : all.flatMap((number) => tails.map((rest) => head + number + rest));
+}
+
+function expandRange(range: string): readonly string[] | null {
+  const [, first, last = first, step = "1"] = /^(\d+)(?:-(\d+)(?:\/([1-9]\d*))?)?$/.exec(range) ?? [];
+  const count = Math.floor((Number(last) - Number(first)) / Number(step)) + 1;
+  if (first === undefined || count < 1 || count > maxNames) return null;
+  return Array.from({ length: count }, (_, at) => String(Number(first) + at * Number(step)).padStart(first.length, "0"));
+}

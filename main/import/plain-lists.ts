@@ -1,0 +1,92 @@
+// Host lists without columns: pssh and pdsh lists, /etc/hosts, and ClusterShell's groups.
+import { isIP } from "node:net";
+import type { ImportedHost, ImportProblem } from "../../contract/hosts";
+import { isHostAddress, parseAddress } from "./address";
+import { loginFrom } from "./ansible-hosts";
+import { problem, type FoundHosts, type Position } from "./found";
+import { expandNodeSet, splitNodeSets } from "./node-set";
+import { collectHosts, hidePassword, maxHostRows, type ReadRow } from "./table-hosts";
+import { TooMuch } from "./too-much";
+
+export interface Line {
+  readonly text: string;
+  readonly number: number;
+}
+
+/** Returns the lines that say something, without their comments. */
+export function listLines(text: string): readonly Line[] {
+  return text
+    .split(/\r\n|[\r\n]/)
+    .map((line, index) => ({ text: (line.split("#", 1)[0] ?? "").trim(), number: index + 1 }))
+    .filter((line) => line.text !== "" && !line.text.startsWith(";"));
+}
+
+function readEntry(written: string, at: Position): ReadRow {
+  const address = parseAddress(written);
+  const login = address && loginFrom({ ...address, identityFile: null, jump: null });
+  if (login === null) return { at, name: "", problem: problem(at, "import/address-invalid", { address: hidePassword(written) }) };
+  return { at, name: login.host, host: { name: login.host, login, groups: [], source: at.file } };
+}
+
+/** Counts as it goes, because one short line can stand for thousands of hosts. */
+function createExpander(): (sets: readonly string[], at: Position) => readonly ReadRow[] {
+  let count = 0;
+  return (sets, at) =>
+    sets.flatMap((set) => {
+      const names = expandNodeSet(set);
+      count += names?.length ?? 1;
+      if (count > 2 * maxHostRows) throw new TooMuch(at);
+      return (names ?? [set]).map((name) => readEntry(name, at));
+    });
+}
+
+/** `ops@db01:2222` or `db[01-03],web1`, one or more a line. An entry that is repeated exactly counts once. */
+export function readHostList(text: string, file: string): FoundHosts {
+  const expand = createExpander();
+  const rows = listLines(text).flatMap((line) => expand(splitNodeSets(line.text), { file, line: line.number }));
+  return collectHosts([...new Map(rows.map((row) => [JSON.stringify("host" in row ? row.host : row), row])).values()]);
+}
+
+/** Takes the first name of each line. Loopback, multicast and blocking entries are no hosts; the first line for a name wins, as in the resolver. */
+export function readEtcHosts(text: string, file: string): FoundHosts {
+  const lines = listLines(text);
+  if (lines.length > maxHostRows) throw new TooMuch();
+  const hosts = new Map<string, ImportedHost>();
+  const unreadable: ImportProblem[] = [];
+  for (const line of lines) {
+    const [host = "", name = ""] = line.text.split(/\s+/);
+    if (/^(?:127\.|0\.0\.0\.0$|255\.255\.255\.255$|::1?$|f[ef]\w\w:)/i.test(host)) continue;
+    if (isIP(host) === 0 || !isHostAddress(name)) unreadable.push(problem({ file, line: line.number }, "import/etc-hosts-line"));
+    else if (!hosts.has(name)) hosts.set(name, { name, login: { host }, groups: [], source: file });
+  }
+  return { hosts: [...hosts.values()], unreadHosts: [], isPartial: unreadable.length > 0, unreadable, notTaken: [] };
+}
+
+/** `db: db[01-03]`, where `@other` stands for the hosts of another group. */
+export function readClushGroups(text: string, file: string): FoundHosts {
+  const expand = createExpander();
+  const unreadable: ImportProblem[] = [];
+  const definitions = new Map<string, { readonly sets: readonly string[]; readonly at: Position }>();
+  for (const line of listLines(text)) {
+    const at = { file, line: line.number };
+    const [, group, sets = ""] = /^([\w.-]+):(.*)$/.exec(line.text) ?? [];
+    if (group === undefined || /[!&^]/.test(sets)) unreadable.push(problem(at, "import/clush-line"));
+    else definitions.set(group, { sets: splitNodeSets(sets), at });
+  }
+  const hosts = new Map<string, ImportedHost>();
+  for (const group of definitions.keys()) {
+    // A set yields what is added to it while it is iterated, and nothing twice, so a cycle of groups ends.
+    const included = new Set([group]);
+    for (const name of included) {
+      const { sets = [], at = { file, line: null } } = definitions.get(name) ?? {};
+      const report = (found: ImportProblem): void => void (name === group && unreadable.push(found));
+      for (const reference of sets.filter((set) => set.startsWith("@")))
+        if (definitions.has(reference.slice(1))) included.add(reference.slice(1));
+        else report(problem(at, "import/clush-group-unknown", { group: reference }));
+      for (const row of expand(sets.filter((set) => !set.startsWith("@")), at))
+        if ("problem" in row) report(row.problem);
+        else hosts.set(row.name, { ...row.host, groups: [...new Set([...(hosts.get(row.name)?.groups ?? []), group])].sort() });
+    }
+  }
+  return { hosts: [...hosts.values()], unreadHosts: [], isPartial: unreadable.length > 0, unreadable, notTaken: [] };
+}

@@ -1,0 +1,60 @@
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import type { ImportProblem } from "../../contract/hosts";
+import { readPlainFile } from "../files/plain-file";
+import { decodeText, type Decoded } from "./decode";
+import { problem } from "./found";
+import { TooMuch } from "./too-much";
+
+export type Content =
+  | ({ readonly kind: "text" } & Decoded)
+  | { readonly kind: "workbook"; readonly bytes: Buffer }
+  | { readonly kind: "directory" }
+  | { readonly kind: "refused"; readonly problem: ImportProblem };
+
+const maxFileBytes = 16 * 2 ** 20;
+const maxDirectoryFiles = 1_000;
+
+/** Never throws: a file that cannot be read is refused with the reason. */
+export async function readContent(path: string): Promise<Content> {
+  const whole = { file: path, line: null };
+  const refuse = (found: ImportProblem): Content => ({ kind: "refused", problem: found });
+  try {
+    const file = await readPlainFile(path, maxFileBytes);
+    if (file.kind === "directory") return file;
+    if (file.kind === "no-plain-file") return refuse(problem(whole, "import/no-plain-file"));
+    if (file.kind === "too-large") return refuse(problem(whole, "import/too-large", { mostBytes: maxFileBytes }));
+    const { bytes, about } = file;
+    const signature = bytes.toString("hex", 0, 4);
+    if (signature === "504b0304") return { kind: "workbook", bytes };
+    // The container of .xls files, and of any workbook with a password.
+    if (signature === "d0cf11e0") return refuse(problem(whole, "import/workbook-old"));
+    if ((about.mode & 0o111) !== 0 && signature.startsWith("2321")) return refuse(problem(whole, "import/is-program"));
+    const decoded = decodeText(bytes);
+    if (decoded === null) return refuse(problem(whole, "import/not-text"));
+    return decoded.text.startsWith("$ANSIBLE_VAULT;") ? refuse(problem(whole, "import/file-sealed")) : { kind: "text", ...decoded };
+  } catch (error) {
+    return refuse(describeReadError(path, error));
+  }
+}
+
+export function describeReadError(path: string, error: unknown): ImportProblem {
+  const { code, message } = error as NodeJS.ErrnoException;
+  const whole = { file: path, line: null };
+  if (code === "ERR_ENCODING_INVALID_ENCODED_DATA") return problem(whole, "import/not-text");
+  return code === "ENOENT" ? problem(whole, "import/no-file") : problem(whole, "import/unreadable", { problem: message });
+}
+
+/** What Ansible skips in an inventory directory. Releases before 2.19 skip `.ini` as well. */
+const skippedName = /^\.|^(?:group_vars|host_vars|vars_plugins)$|(?:~|\.(?:pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry))$/;
+
+/** Lists the inventory files below a directory in the order in which Ansible reads them. Throws TooMuch. */
+export async function listInventoryFiles(directory: string, files: string[] = [], seen = { count: 0 }): Promise<readonly string[]> {
+  const entries = (await readdir(directory, { withFileTypes: true })).filter(({ name }) => !skippedName.test(name));
+  seen.count += entries.length;
+  if (seen.count > maxDirectoryFiles) throw new TooMuch();
+  for (const entry of entries.sort((one, other) => (one.name < other.name ? -1 : 1)))
+    if (entry.isDirectory()) await listInventoryFiles(join(directory, entry.name), files, seen);
+    else files.push(join(directory, entry.name));
+  return files;
+}

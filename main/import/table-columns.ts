@@ -1,0 +1,113 @@
+// Decides what the columns of a table mean.
+import { isIP } from "node:net";
+import type { ColumnChoice, ColumnMeaning } from "../../contract/hosts";
+import { normalizeCell, parseAddress } from "./address";
+
+/** `host`: either the name or the address, whichever no other column holds. */
+type Kind = Exclude<ColumnMeaning, "ignore"> | "host";
+
+/** Of two columns with one meaning the higher rank wins, so `SSH Port` beats `Port`. Equal ranks are ambiguous. */
+const headings: readonly (readonly [Kind, rank: number, RegExp])[] = [
+  ["name", 2, /^(?:name|alias|inventoryhostname|名称|名字|别名)$/],
+  ["host", 3, /^(?:hostname|主机名称?)$/],
+  ["host", 2, /^hosts?$/],
+  ["host", 1, /^(?:(?:server|node|machine|computer|instance|vm)(?:name|s)?|fqdn|dns(?:name)?|(?:主机|服务器|节点|机器|实例|设备)(?:名称?)?|域名)$/],
+  ["address", 3, /^(?:ansible(?:ssh)?host|ssh(?:host|ip|address|地址))$/],
+  ["address", 2, /^(?:address|addr|ip(?:v[46])?(?:address|addr|地址)?|地址|(?:host|server|主机|服务器)(?:ip|address|ipaddress|地址|ip地址))$/],
+  ["address", 1, /^(?:private|public|internal|external|primary|management|mgmt|node|lan|内网|外网|私网|公网|私有|管理|业务|节点)(?:ip(?:v[46])?(?:address|地址)?|address|地址)$/],
+  ["user", 3, /^(?:ansible(?:ssh)?user|(?:ssh|login|登录)(?:user(?:name)?|用户名?|[账帐][号户]))$/],
+  ["user", 2, /^(?:user(?:name)?|用户名?)$/],
+  ["user", 1, /^(?:login|[账帐][号户]|登录名)$/],
+  ["port", 3, /^(?:ansible(?:ssh)?port|ssh(?:port|端口号?)|登录端口)$/],
+  ["port", 2, /^(?:port(?:number)?|端口号?)$/],
+  ["key", 2, /^(?:identityfile|(?:ssh|private)?key(?:file|path)?|ansible(?:ssh)?privatekeyfile|(?:密钥|私钥)(?:文件|路径)?)$/],
+  ["jump", 2, /^(?:jump(?:host)?|proxyjump|bastion(?:host)?|跳板机|堡垒机)$/],
+  ["groups", 2, /^(?:(?:host)?groups?|分组|组|组名|主机组)$/],
+];
+
+/** Ignores case, spaces, punctuation and a remark in parentheses. */
+function simplify(heading: string): string {
+  return normalizeCell(heading.slice(0, 100))
+    .toLowerCase()
+    .replace(/\([^)]*\)|[\s_.*:#-]/g, "");
+}
+
+function recognize(heading: string): { readonly kind: Kind; readonly rank: number } | null {
+  const simple = simplify(heading);
+  const found = headings.find(([, , pattern]) => pattern.test(simple));
+  return found === undefined ? null : { kind: found[0], rank: found[1] };
+}
+
+function findChoice(choices: readonly ColumnChoice[], heading: string, index: number): ColumnMeaning | undefined {
+  const isMeant = ({ column }: ColumnChoice): boolean =>
+    /^\d+$/.test(column) ? Number(column) === index + 1 : simplify(column) === simplify(heading);
+  return choices.findLast(isMeant)?.meaning;
+}
+
+export function findUnusedChoice(choices: readonly ColumnChoice[], names: readonly string[]): ColumnChoice | undefined {
+  return choices.find((choice) => names.every((name, index) => findChoice([choice], name, index) === undefined));
+}
+
+/** Titles and remarks may take up this many rows above the headings. */
+export const maxRowsBeforeHeadings = 20;
+
+/** Returns the number of cells that are known headings, or 0 if the row holds an IP address and so is data. */
+export function countHeadings(cells: readonly string[], choices: readonly ColumnChoice[] = []): number {
+  if (cells.some((cell) => isIP(cell.trim()) !== 0)) return 0;
+  const named = choices.filter(({ column }) => !/^\d+$/.test(column));
+  return cells.filter((cell, index) => recognize(cell) !== null || findChoice(named, cell, index) !== undefined).length;
+}
+
+/** Returns the index of the row with the most known headings, the first of equals; -1 if there is none. */
+export function findHeadingRow(rows: readonly (readonly string[])[], choices: readonly ColumnChoice[] = []): number {
+  const firstData = rows.findIndex((cells, at) => at > maxRowsBeforeHeadings || cells.some((cell) => isIP(cell.trim()) !== 0));
+  const counts = rows.slice(0, firstData < 0 ? undefined : firstData).map((cells) => countHeadings(cells, choices));
+  const most = Math.max(0, ...counts);
+  const at = most === 0 ? -1 : counts.indexOf(most);
+  // In a plain list, a host that is called "server" or "node" does not make the hosts above it a title.
+  const isBelowHosts = most === 1 && rows.slice(0, at).some((cells) => cells.length === 1 && parseAddress(cells[0] ?? "") !== null);
+  return isBelowHosts ? -1 : at;
+}
+
+export interface Columns {
+  readonly meanings: readonly ColumnMeaning[];
+  /** Indexes of columns that claim one meaning; empty if there are none. */
+  readonly rivals: readonly number[];
+}
+
+/** The operator's choices win over every heading. */
+export function assignColumns(names: readonly string[], choices: readonly ColumnChoice[]): Columns {
+  const meanings = names.map((): ColumnMeaning => "ignore");
+  const claims = names.flatMap((name, index) => {
+    const chosen = findChoice(choices, name, index);
+    const claim = chosen === undefined ? recognize(name) : chosen === "ignore" ? null : { kind: chosen, rank: 9 };
+    return claim === null ? [] : [{ ...claim, index }];
+  });
+  let rivals: readonly number[] = [];
+  const award = (meaning: ColumnMeaning, candidates: typeof claims): void => {
+    const top = Math.max(...candidates.map(({ rank }) => rank));
+    const [winner, ...tied] = candidates.filter(({ rank }) => rank === top);
+    if (winner === undefined) return;
+    meanings[winner.index] = meaning;
+    if (tied.length > 0) rivals = [winner, ...tied].map(({ index }) => index);
+  };
+  for (const meaning of ["name", "address", "user", "port", "key", "jump", "groups"] as const)
+    award(meaning, claims.filter(({ kind }) => kind === meaning));
+  const listFreeHosts = (): typeof claims => claims.filter(({ kind, index }) => kind === "host" && meanings[index] === "ignore");
+  for (const meaning of ["name", "address"] as const) if (!meanings.includes(meaning)) award(meaning, listFreeHosts());
+  // `Host` next to both a name and an address could be either.
+  const third = listFreeHosts().find(({ index }) => simplify(names[index] ?? "") === "host");
+  if (third !== undefined && choices.length === 0) rivals = [third.index, meanings.indexOf("address")].sort((one, other) => one - other);
+  return { meanings, rivals };
+}
+
+/** Without headings only two shapes are beyond doubt: one column of hosts, or a name and an IP address. */
+export function guessChoices(rows: readonly (readonly string[])[], width: number): readonly ColumnChoice[] {
+  if (width === 1) return [{ column: "1", meaning: "address" }];
+  const holdsIps = [0, 1].map((column) => rows.every((cells) => isIP(normalizeCell(cells[column] ?? "")) !== 0));
+  if (width !== 2 || holdsIps[0] === holdsIps[1]) return [];
+  const names = rows.map((cells) => cells[holdsIps.indexOf(false)] ?? "");
+  // A second column that repeats, or holds numbers, is a user or a port.
+  if (new Set(names).size < names.length || !names.every((name) => parseAddress(name) !== null)) return [];
+  return holdsIps.map((isAddress, index) => ({ column: String(index + 1), meaning: isAddress ? "address" : "name" }));
+}

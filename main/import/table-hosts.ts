@@ -1,0 +1,140 @@
+// Turns the rows of a table, from a text file or a workbook, into hosts.
+import { isIP } from "node:net";
+import type { ColumnChoice, ColumnMeaning, ImportColumn, ImportedHost, ImportProblem } from "../../contract/hosts";
+import { normalizeCell, parseAddress } from "./address";
+import { isHostName, loginFrom } from "./ansible-hosts";
+import { nothingRead, problem, type FoundHosts, type Position } from "./found";
+import { assignColumns, findHeadingRow, findUnusedChoice, guessChoices } from "./table-columns";
+
+export interface Row {
+  readonly cells: readonly string[];
+  readonly line: number;
+}
+
+export const maxHostRows = 50_000;
+const maxColumns = 200;
+
+/** `brokenRows`: the rows that the caller could not split into cells. */
+export function readTable(
+  rows: readonly Row[],
+  file: string,
+  given: readonly ColumnChoice[],
+  brokenRows: readonly ImportProblem[] = [],
+): FoundHosts {
+  const { headings, body, line } = splitHeadings(rows, given);
+  const at = { file, line };
+  if (body.length > maxHostRows || headings.length > maxColumns) return nothingRead(problem({ file, line: null }, "import/too-much"));
+  const hasHeadings = headings.some((heading) => heading !== "");
+  const guessed = hasHeadings ? [] : guessChoices(body.map(({ cells }) => cells), headings.length);
+  const { meanings, rivals } = assignColumns(headings, given.length > 0 ? given : guessed);
+  const columns = meanings.map((meaning, index) => describeColumn(headings[index] ?? "", meaning, body, index));
+  const refuse = (why: ImportProblem): FoundHosts => ({ ...nothingRead(why), columns });
+  const unused = findUnusedChoice(given, headings);
+  if (unused !== undefined) return refuse(problem(at, "import/column-unknown", { column: unused.column }));
+  const nameColumn = (index: number): string => headings[index] || String(index + 1);
+  if (rivals.length > 0) return refuse(problem(at, "import/csv-column-twice", { columns: rivals.map(nameColumn).join(", ") }));
+  if (!meanings.includes("name") && !meanings.includes("address")) return refuse(problem(at, "import/csv-no-name"));
+
+  const notTaken = meanings.flatMap((meaning, index) => {
+    const isUsed = headings[index] !== "" || body.some(({ cells }) => (cells[index] ?? "").trim() !== "");
+    return meaning === "ignore" && isUsed ? [problem(at, "import/csv-column", { column: nameColumn(index) })] : [];
+  });
+  // Printed lists repeat their headings on each page.
+  const hostRows = body.filter(({ cells }) => !headings.every((heading, index) => heading === (cells[index] ?? "").trim()));
+  const found = collectHosts(hostRows.map((row) => readRow(row, meanings, headings, file)));
+  const unreadable = [...brokenRows, ...found.unreadable];
+  return { ...found, columns, notTaken, unreadable, isPartial: found.isPartial || brokenRows.length > 0 };
+}
+
+function splitHeadings(
+  rows: readonly Row[],
+  choices: readonly ColumnChoice[],
+): { readonly headings: readonly string[]; readonly body: readonly Row[]; readonly line: number } {
+  const known = findHeadingRow(rows.map(({ cells }) => cells), choices);
+  // Unknown headings still differ from the rows below, which have IP addresses.
+  const hasIp = ({ cells }: Row): boolean => cells.some((cell) => isIP(parseAddress(cell)?.host ?? "") !== 0);
+  const [first, second] = rows;
+  const isUnknownHeading = first && second && countFilled(first) > 1 && !hasIp(first) && rows.slice(1, 10).every(hasIp);
+  const at = known < 0 && isUnknownHeading ? 0 : known;
+  const body = rows.slice(at + 1);
+  const head = rows[at];
+  if (head !== undefined) return { headings: head.cells.map((cell) => cell.trim()), body, line: head.line };
+  const width = body.reduce((widest, row) => Math.max(widest, countFilled(row)), 0);
+  return { headings: Array.from({ length: width }, () => ""), body, line: first?.line ?? 1 };
+}
+
+/** Counts up to the last cell that is not empty. */
+function countFilled({ cells }: Row): number {
+  return cells.findLastIndex((cell) => cell.trim() !== "") + 1;
+}
+
+function describeColumn(heading: string, meaning: ColumnMeaning, body: readonly Row[], index: number): ImportColumn {
+  const isSecret = /pass|pwd|secret|token|密码|口令/i.test(heading);
+  const example = body.find(({ cells }) => (cells[index] ?? "").trim() !== "")?.cells[index] ?? "";
+  return { heading: heading.slice(0, 100), meaning, example: isSecret ? "" : example.slice(0, 100) };
+}
+
+export type ReadRow = { readonly at: Position; readonly name: string } & (
+  | { readonly host: ImportedHost }
+  | { readonly problem: ImportProblem }
+);
+
+const totalRow = /^(?:(?:grand |sub)?totals?|sum|count|合计|总计|小计|总数|共计?)(?:[\s:\d].*)?$/i;
+
+function readRow(row: Row, meanings: readonly ColumnMeaning[], headings: readonly string[], file: string): ReadRow {
+  const at = { file, line: row.line };
+  const read = (meaning: ColumnMeaning): string => row.cells[meanings.indexOf(meaning)]?.trim() ?? "";
+  const written = read("address") || read("name");
+  const address = parseAddress(written);
+  const isNamed = read("name") !== "" && read("address") !== "";
+  const name = isNamed ? read("name").replace(/\p{Cf}/gu, "") : (address?.host ?? written);
+  const refuse = (...why: Parameters<typeof problem> extends [Position, ...infer Rest] ? Rest : never): ReadRow => ({
+    at,
+    name,
+    problem: problem(at, ...why),
+  });
+  // With a cell too many or too few, the others may have moved to the wrong column.
+  const expected = headings.length;
+  const isShort = row.cells.length <= meanings.findLastIndex((meaning) => meaning !== "ignore");
+  if (totalRow.test(normalizeCell(row.cells.find((cell) => cell.trim() !== "") ?? "")) && isIP(address?.host ?? "") === 0)
+    return refuse("import/row-total");
+  if (isShort || countFilled(row) > expected) return refuse("import/csv-row", { name, found: row.cells.length, expected });
+  if (written === "") return refuse("import/row-no-host");
+  if (address === null) return refuse("import/address-invalid", { address: hidePassword(written) });
+  // Spreadsheets export whole numbers as 22.0.
+  const port = normalizeCell(read("port")).replace(/[.,]0+$/, "") || address.port;
+  if (port !== null && !(/^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535))
+    return refuse("import/port-invalid", { port });
+  const user = read("user") || address.user;
+  if (Number(address.port ?? port) !== Number(port) || (address.user ?? user) !== user)
+    return refuse("import/address-conflict", { address: written });
+  const login = loginFrom({ host: address.host, user, port, identityFile: read("key") || null, jump: read("jump") || null });
+  if (login === null) return refuse("import/login-invalid", { name });
+  if (!isHostName(name) || /[,;]/.test(name)) return refuse("import/name-invalid", { name });
+  const groups = read("groups").split(/[,;|，；、\n]/).map((group) => group.trim()).filter((group) => group !== "");
+  return { at, name, host: { name, login, groups: [...new Set(groups)].sort(), source: file } };
+}
+
+export function hidePassword(address: string): string {
+  const at = address.lastIndexOf("@");
+  const colon = address.indexOf(":", address.startsWith("ssh://") ? 4 : 0);
+  return colon >= 0 && colon < at ? `${address.slice(0, colon)}:…${address.slice(at)}` : address;
+}
+
+/** Of two rows with one name neither is taken. */
+export function collectHosts(rows: readonly ReadRow[]): FoundHosts {
+  const hosts = new Map<string, ImportedHost>();
+  const unreadHosts = new Set<string>();
+  const unreadable: ImportProblem[] = [];
+  for (const row of rows) {
+    const { at, name } = row;
+    if ("host" in row && !hosts.has(name)) {
+      if (!unreadHosts.has(name)) hosts.set(name, row.host);
+      continue;
+    }
+    unreadable.push("problem" in row ? row.problem : problem(at, "import/csv-name-twice", { name }));
+    hosts.delete(name);
+    unreadHosts.add(name);
+  }
+  return { hosts: [...hosts.values()], unreadHosts: [...unreadHosts], isPartial: unreadHosts.has(""), unreadable, notTaken: [] };
+}

@@ -1,0 +1,51 @@
+import type { ColumnChoice } from "../../contract/hosts";
+import { nothingRead, problem, type FoundHosts } from "./found";
+import { findHeadingRow } from "./table-columns";
+import { readTable, type Row } from "./table-hosts";
+import { TooMuch } from "./too-much";
+
+/** 50,000 rows of ten columns take about 25 MiB of XML. */
+const maxUnpackedBytes = 64 * 2 ** 20;
+
+interface Sheet {
+  readonly name: string;
+  readonly rows: readonly Row[];
+}
+
+/** Reads the first sheet of an .xlsx workbook that has known headings, and names the other such sheets. Throws TooMuch. */
+export async function readWorkbookHosts(bytes: Buffer, file: string, choices: readonly ColumnChoice[]): Promise<FoundHosts> {
+  const whole = { file, line: null };
+  let sheets: readonly Sheet[];
+  try {
+    sheets = (await readSheets(bytes)).filter(({ rows }) => rows.length > 0);
+  } catch (error) {
+    if (error instanceof TooMuch) throw error;
+    return nothingRead(problem(whole, "import/workbook-broken", { problem: error instanceof Error ? error.message : String(error) }));
+  }
+  const tables = sheets.filter(({ rows }) => findHeadingRow(rows.map(({ cells }) => cells), choices) >= 0);
+  const [chosen = sheets[0], ...others] = tables;
+  const found = readTable(chosen?.rows ?? [], file, choices);
+  const skipped = others.map(({ name }) => problem(whole, "import/sheet-not-read", { sheet: name, read: chosen?.name ?? "" }));
+  return { ...found, notTaken: [...skipped, ...found.notTaken] };
+}
+
+async function readSheets(bytes: Buffer): Promise<readonly Sheet[]> {
+  const [{ unzipSync, zipSync }, { default: readWorkbook }] = await Promise.all([import("fflate"), import("read-excel-file/node")]);
+  // The workbook library unpacks without a limit, so it gets an archive that was unpacked within one.
+  let unpackedBytes = 0;
+  const parts = unzipSync(bytes, {
+    filter: ({ name, originalSize }) => {
+      if (!/\.(?:xml|rels)$/.test(name)) return false;
+      unpackedBytes += originalSize;
+      if (unpackedBytes > maxUnpackedBytes) throw new TooMuch();
+      return true;
+    },
+  });
+  const sheets = await readWorkbook(Buffer.from(zipSync(parts, { level: 0 })));
+  return sheets.map(({ sheet, data }) => ({
+    name: sheet,
+    rows: data
+      .map((cells, index) => ({ cells: cells.map((cell) => (cell === null ? "" : String(cell))), line: index + 1 }))
+      .filter(({ cells }) => cells.some((cell) => cell.trim() !== "")),
+  }));
+}

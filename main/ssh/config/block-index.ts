@@ -1,0 +1,42 @@
+// Resolving every host of a config would take quadratic time if each looked at every block.
+import type { Block } from "./ssh-config";
+
+interface BlockIndex {
+  /** Positions of the `Host` blocks that list only literal names, by name in lower case. */
+  readonly byName: ReadonlyMap<string, readonly number[]>;
+  /** Positions of the blocks that may apply to any host. */
+  readonly general: readonly number[];
+  readonly hasFinalMatch: boolean;
+}
+
+const indexes = new WeakMap<readonly Block[], BlockIndex>();
+
+function getIndex(blocks: readonly Block[]): BlockIndex {
+  const known = indexes.get(blocks);
+  if (known !== undefined) return known;
+  const byName = new Map<string, number[]>();
+  const general: number[] = [];
+  let hasFinalMatch = false;
+  for (const [position, { condition, entries }] of blocks.entries()) {
+    if (condition.kind !== "host" || condition.patterns.some((pattern) => /[*?!]/.test(pattern))) general.push(position);
+    else
+      for (const name of new Set(condition.patterns.map((pattern) => pattern.toLowerCase())))
+        if (byName.get(name)?.push(position) === undefined) byName.set(name, [position]);
+    hasFinalMatch ||= condition.kind === "match" && condition.criteria.some(({ name }) => name === "final");
+    hasFinalMatch ||= entries.some((entry) => entry.kind === "include" && asksForFinalPass(entry.blocks));
+  }
+  const index = { byName, general, hasFinalMatch };
+  indexes.set(blocks, index);
+  return index;
+}
+
+/** Returns, in their order, the blocks that can apply to a host of this name. */
+export function selectBlocks(blocks: readonly Block[], name: string): readonly Block[] {
+  const { byName, general } = getIndex(blocks);
+  const positions = [...general, ...(byName.get(name.toLowerCase()) ?? [])].sort((one, other) => one - other);
+  return positions.flatMap((position) => blocks[position] ?? []);
+}
+
+export function asksForFinalPass(blocks: readonly Block[]): boolean {
+  return getIndex(blocks).hasFinalMatch;
+}
