@@ -1,3 +1,5 @@
+import { alertLevels } from "../../contract/alerts";
+import { environments } from "../../contract/inventory";
 import { importFormatSchema } from "../../contract/hosts";
 import { reportFormatSchema } from "../../contract/report";
 import { languageSchema } from "../../contract/sentence";
@@ -52,6 +54,19 @@ export const optionDefinitions = {
   command: { value: "command" },
   note: { value: "text" },
   limit: { value: "count" },
+  column: { value: "column=meaning", isRepeatable: true },
+  url: { value: "url" },
+  key: { value: "source" },
+  proxy: { value: "url" },
+  from: { value: "address" },
+  to: { value: "address", isRepeatable: true },
+  level: { value: "level", choices: alertLevels },
+  cluster: { value: "cluster", isRepeatable: true },
+  environment: { value: "environment", choices: environments, isRepeatable: true },
+  "quiet-hours": { value: "mode", choices: ["hold", "send"] },
+  heartbeat: { value: "interval" },
+  "metrics-listen": { value: "[host:]port" },
+  "metrics-file": { value: "file" },
 } as const satisfies Record<string, OptionDefinition>;
 
 export type OptionName = keyof typeof optionDefinitions;

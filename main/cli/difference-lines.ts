@@ -29,6 +29,19 @@ export function differenceLines(preview: ImportPreview, tell: Tell): readonly st
   return [...lines.map((line) => visible(line.replaceAll("\n", "\\n"))), tell(counts)];
 }
 
+/** Says which format and encoding were assumed, and how the columns of a table were understood. */
+export function describeReading({ format, encoding, columns, added, unchangedCount }: ImportPreview, tell: Tell): readonly string[] {
+  // Without any of these, the file could not be opened.
+  if (encoding === null && columns.length + added.length + unchangedCount === 0) return [];
+  const meanings = columns.flatMap(({ heading, meaning, example }, index) =>
+    heading === "" && example === "" ? [] : [`${heading || index + 1}=${meaning}`],
+  );
+  return [
+    tell(sentence("cli/import-read-as", { format: encoding === null ? format : `${format}, ${encoding}` })),
+    ...(meanings.length === 0 ? [] : [tell(sentence("cli/import-columns", { columns: meanings.join(", ") }))]),
+  ];
+}
+
 function placed({ file, line, what }: ImportProblem, tell: Tell): string {
   return `${file}${line === null ? "" : `:${line}`}: ${tell(what)}`;
 }

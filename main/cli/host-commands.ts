@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
-import { importFormatSchema, type ImportProblem } from "../../contract/hosts";
+import { columnMeanings, importFormatSchema, type ColumnChoice, type ImportProblem } from "../../contract/hosts";
 import { loginSchema, type Login, type LoginChange, type Transport } from "../../contract/inventory";
 import { sentence } from "../../contract/sentence";
 import { visible } from "../../contract/visible";
-import { ask, chooseValue, clusterNamed, fail, Stop, type Context } from "./context";
+import { ask, chooseValue, refuseValue, clusterNamed, fail, Stop, type Context } from "./context";
 import type { CoreCommand } from "./definition";
-import { differenceLines } from "./difference-lines";
+import { describeReading, differenceLines } from "./difference-lines";
 import { parseHostFor, printHostsTried, printProblems, toServiceAccess } from "./discover-command";
 import { printPreflightSummary } from "./doctor-command";
 import { toMessage } from "./output";
@@ -106,20 +106,29 @@ export const loginCommand: CoreCommand = {
 };
 
 /** Exits as diff does: 0 if nothing is left to do, 1 if something is; 3 if the file was not read. */
+function parseColumnChoice(text: string): ColumnChoice {
+  const [, column, meaning] = /^(.{1,100})=(.*)$/.exec(text) ?? [];
+  if (column === undefined || meaning === undefined) return refuseValue("--column", text, "cli/expected.column");
+  return { column, meaning: chooseValue("--column", meaning, columnMeanings) };
+}
+
 export const importCommand: CoreCommand = {
   name: "import",
   arguments: "<file>",
-  options: ["as", "accept"],
-  examples: ["import hosts.ini", "import hosts.txt --as csv --accept"],
+  options: ["as", "column", "accept"],
+  examples: ["import hosts.ini", "import hosts.txt --as csv --accept", "import servers.xlsx --column 2=address --column Owner=user"],
   access: "read",
   createsDirectory: true,
   run: async (context, [path = ""], options) => {
     const { parts, tell } = context;
     const format = options.as === undefined ? null : chooseValue("--as", options.as, importFormatSchema.options);
+    const columns = (options.column ?? []).map(parseColumnChoice);
     context.files.openPath = resolve(path);
     const preview =
-      (await ask(context, "hosts:preview-import", { format })) ?? fail(context, sentence("cli/no-file", { path }));
+      (await ask(context, "hosts:preview-import", { format, columns })) ?? fail(context, sentence("cli/no-file", { path }));
     const { added, changed, gone, unreadable, notTaken, unchangedCount, importId } = preview;
+    // On standard error, because scripts read the lines below.
+    for (const line of describeReading(preview, tell)) parts.err(line);
     for (const line of differenceLines(preview, tell)) parts.out(line);
     const removed = gone.filter(({ kept }) => kept === null).map(({ host }) => host.name);
     const changeCount = added.length + changed.length + removed.length;
@@ -130,6 +139,8 @@ export const importCommand: CoreCommand = {
     const describe = ({ file, line, what }: ImportProblem): object => ({ file, line, ...toMessage(context, what) });
     context.data({
       ...{ format: preview.format, isApplied, removed, unchangedCount },
+      encoding: preview.encoding,
+      columns: preview.columns.map(({ heading, meaning }) => ({ heading, meaning })),
       added: added.map(({ name, login }) => ({ name, login })),
       changed: changed.map(({ host, changes }) => ({ name: host.name, changes })),
       unreadable: unreadable.map(describe),

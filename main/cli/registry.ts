@@ -7,6 +7,7 @@ import {
   renameCommand,
   settingsCommand,
 } from "./cluster-commands";
+import { alertCommands } from "./alert-commands";
 import { defineCompletion } from "./completion";
 import type { CommandDefinition } from "./definition";
 import { discoverCommand } from "./discover-command";
@@ -35,6 +36,7 @@ export const registry: readonly CommandDefinition[] = [
   mayStopCommand,
   maintenanceCommand,
   automaticCommand,
+  ...alertCommands,
   addCommand,
   discoverCommand,
   listCommand,

@@ -6,8 +6,11 @@ import { saidOf } from "../../contract/findings";
 import type { Level } from "../../contract/health";
 import type { RunRecord } from "../../contract/recovery";
 import { sentence } from "../../contract/sentence";
+import { readPasswordFile } from "../core/password-file";
+import { describeFailure } from "./alert-commands";
+import { publishMetrics } from "./publish-metrics";
 import { requireJournal } from "./approve-plan";
-import { ask, type Context } from "./context";
+import { ask, fail, type Context } from "./context";
 import type { CoreCommand } from "./definition";
 import { hasMessage } from "./output";
 import { readAllRuns } from "./read-runs";
@@ -20,11 +23,11 @@ const inventoryEveryMs = 2_000;
 export const watchCommand: CoreCommand = {
   name: "watch",
   arguments: "",
-  options: [],
-  examples: ["watch", "watch --json"],
+  options: ["metrics-listen", "metrics-file"],
+  examples: ["watch", "watch --metrics-listen 9464", "watch --json"],
   access: "watch",
   createsDirectory: true,
-  run: async (context) => {
+  run: async (context, _args, options) => {
     const { parts, tell } = context;
     const ended = (parts.untilEnded?.() ?? Promise.resolve()).then(() => true);
     await requireJournal(context);
@@ -32,6 +35,10 @@ export const watchCommand: CoreCommand = {
     const readFleet = async (): Promise<void> => {
       for (const { clusterId, name } of await ask(context, "fleet:read", undefined)) names.set(clusterId, name);
     };
+    const passwords = await readPasswordFile(process.env);
+    if ("problem" in passwords) fail(context, passwords.problem);
+    const stopMetrics = await publishMetrics(context, options);
+    try {
     printChanges(context, names);
     await readFleet();
     printEvent(context, "started", tell(sentence("cli/watching", { count: names.size })), { clusters: names.size });
@@ -39,6 +46,9 @@ export const watchCommand: CoreCommand = {
     for (const run of (await readAllRuns(context)).filter(needsAttention)) printUnfinishedRun(context, run);
     while (names.size === 0 && !(await Promise.race([ended, pause(inventoryEveryMs, false)]))) await readFleet();
     await ended;
+    } finally {
+      stopMetrics();
+    }
     return 0;
   },
 };
@@ -101,7 +111,12 @@ function printChanges(context: Context, names: Map<string, string>): void {
   const printUrgent = ({ isUrgent, title, body }: EventPayload<"alarm:raised">): void => {
     if (isUrgent === true) printEvent(context, "urgent", `[urgent] ${title}: ${body}`, { cluster: title });
   };
+  const printChannel = (status: EventPayload<"alerts:changed">): void => {
+    const text = `[alerts] ${describeFailure(tell, status, status.queuedCount)}`;
+    printEvent(context, "alerts", text, { channel: status.channel.name, isFailing: status.failure !== null });
+  };
   core.onEvent((name, payload) => {
+    if (name === "alerts:changed") printChannel(payload as EventPayload<"alerts:changed">);
     if (name === "fleet:changed") (payload as ClusterSummary[]).forEach((row) => names.set(row.clusterId, row.name));
     if (name === "cluster:changed") printLevel(payload as ClusterSummary);
     if (name === "automatic:changed") printUpcoming(payload as EventPayload<"automatic:changed">);

@@ -1,0 +1,131 @@
+import { alertLevels, channelDefaults, channelKinds, channelNameSchema, type Channel, type ChannelStatus } from "../../contract/alerts";
+import { environments } from "../../contract/inventory";
+import { sentence } from "../../contract/sentence";
+import { ask, chooseValue, clusterNamed, fail, refuseValue, type Context } from "./context";
+import type { CoreCommand, OptionName, Options } from "./definition";
+import { parseDurationMs } from "./duration";
+import { toMessage } from "./output";
+
+const channelOptions: readonly OptionName[] = [
+  ...(["url", "key", "proxy", "from", "to"] as const),
+  ...(["level", "cluster", "environment", "quiet-hours", "heartbeat"] as const),
+];
+
+/** Returns the fields that the options set. `all` clears a filter, and an empty text clears a secret. */
+async function readChannelOptions(context: Context, options: Options): Promise<Partial<Channel>> {
+  const { url, key, proxy, from, to, level, cluster, environment, heartbeat, "quiet-hours": quietHours } = options;
+  const withoutAll = (values: readonly string[]): readonly string[] => (values.join() === "all" ? [] : values);
+  return {
+    ...(url !== undefined && { url }),
+    ...(key !== undefined && { key }),
+    ...(proxy !== undefined && { proxy }),
+    ...(from !== undefined && { from }),
+    ...(to !== undefined && { to: to.flatMap((list) => list.split(",")).map((address) => address.trim()) }),
+    ...(level !== undefined && { minLevel: chooseValue("--level", level, alertLevels) }),
+    ...(cluster !== undefined && { clusterIds: await Promise.all(withoutAll(cluster).map((name) => clusterNamed(context, name))) }),
+    ...(environment !== undefined && {
+      environments: withoutAll(environment).map((name) => chooseValue("--environment", name, environments)),
+    }),
+    ...(quietHours !== undefined && { ignoresQuietHours: chooseValue("--quiet-hours", quietHours, ["hold", "send"]) === "send" }),
+    ...(heartbeat !== undefined && {
+      heartbeatMinutes: heartbeat === "off" ? 0 : parseDurationMs("--heartbeat", heartbeat, 7, "cli/expected.heartbeat") / 60_000,
+    }),
+  };
+}
+
+async function saveChannel(context: Context, channel: Channel, replace: boolean): Promise<number> {
+  await ask(context, "alerts:save", { channel, replace });
+  context.parts.out(context.tell(sentence("alerts/saved", { name: channel.name })));
+  return 0;
+}
+
+function printStatus({ parts, tell }: Context, status: ChannelStatus): void {
+  const { channel, failure, queuedCount, lastDeliveredAt: at, dropped } = status;
+  const delivery = at === null ? sentence("alerts/status.unused") : sentence("alerts/status.delivered", { at });
+  parts.out([channel.name, channel.kind, channel.minLevel, tell(delivery)].join("\t"));
+  if (failure !== null) parts.out(`  ${describeFailure(tell, status, queuedCount)}`);
+  for (const { reason, ...facts } of dropped) parts.out(`  ${tell(sentence("alerts/status.dropped", facts))} ${tell(reason)}`);
+}
+
+export function describeFailure(tell: Context["tell"], { channel, failure }: ChannelStatus, count: number): string {
+  if (failure === null) return tell(sentence("alerts/status.working", { name: channel.name }));
+  return `${tell(sentence("alerts/status.failing", { name: channel.name, count }))}: ${tell(failure.reason)}`;
+}
+
+export const alertCommands: readonly CoreCommand[] = [
+  {
+    name: "alerts",
+    arguments: "",
+    options: [],
+    examples: ["alerts"],
+    access: "read",
+    run: async (context) => {
+      const statuses = await ask(context, "alerts:list", undefined);
+      const channels = statuses.map(({ channel, queuedCount, lastDeliveredAt, failure, dropped }) => ({
+        ...channel,
+        queuedCount,
+        lastDeliveredAt,
+        failure: failure && { at: failure.at, reason: toMessage(context, failure.reason) },
+        dropped: dropped.map((one) => ({ ...one, reason: toMessage(context, one.reason) })),
+      }));
+      context.data({ channels });
+      for (const status of statuses) printStatus(context, status);
+      if (statuses.length === 0) context.parts.out(context.tell(sentence("alerts/none")));
+      return statuses.some(({ failure }) => failure !== null) ? 1 : 0;
+    },
+  },
+  {
+    name: "alerts add",
+    arguments: "<name> <kind>",
+    options: channelOptions,
+    examples: [
+      "alerts add ops slack --url file:/etc/evenkeel/slack-url",
+      "alerts add pager pagerduty --key env:ROUTING_KEY --level critical --quiet-hours send",
+      "alerts add dba email --url smtp://localhost --from evenkeel@example.com --to dba@example.com",
+    ],
+    access: "read",
+    createsDirectory: true,
+    run: async (context, [name = "", kind = ""], options) => {
+      if (!channelNameSchema.safeParse(name).success) refuseValue("<name>", name, "cli/expected.channel-name");
+      const channel = { ...channelDefaults, name, kind: chooseValue("<kind>", kind, channelKinds) };
+      return saveChannel(context, { ...channel, ...(await readChannelOptions(context, options)) }, false);
+    },
+  },
+  {
+    name: "alerts change",
+    arguments: "<name>",
+    options: channelOptions,
+    examples: ["alerts change ops --environment production --heartbeat 1d"],
+    access: "read",
+    run: async (context, [name = ""], options) => {
+      const found = (await ask(context, "alerts:list", undefined)).find(({ channel }) => channel.name === name);
+      const { channel } = found ?? fail(context, sentence("alerts/channel-unknown", { name }));
+      return saveChannel(context, { ...channel, ...(await readChannelOptions(context, options)) }, true);
+    },
+  },
+  {
+    name: "alerts test",
+    arguments: "<name>",
+    options: [],
+    examples: ["alerts test ops"],
+    access: "read",
+    run: async (context, [name = ""]) => {
+      const { problem } = await ask(context, "alerts:test", { name });
+      context.data({ isDelivered: problem === null, problem: problem && toMessage(context, problem) });
+      context.parts.out(context.tell(problem ?? sentence("alerts/test-delivered", { name })));
+      return problem === null ? 0 : 2;
+    },
+  },
+  {
+    name: "alerts remove",
+    arguments: "<name>",
+    options: [],
+    examples: ["alerts remove ops"],
+    access: "read",
+    run: async (context, [name = ""]) => {
+      await ask(context, "alerts:remove", { name });
+      context.parts.out(context.tell(sentence("alerts/removed", { name })));
+      return 0;
+    },
+  },
+];

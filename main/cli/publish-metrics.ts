@@ -1,0 +1,81 @@
+// Prometheus metrics of `evenkeel watch`, over HTTP or as a file for node_exporter's textfile collector.
+import { once } from "node:events";
+import { rename, writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import { resolve } from "node:path";
+import type { Gives, RequestName, Takes } from "../../contract/channels";
+import { sentence } from "../../contract/sentence";
+import { formatMetrics } from "../alerts/prometheus";
+import { fail, refuseValue, type Context } from "./context";
+import type { Options } from "./definition";
+
+const writeEveryMs = 15_000;
+
+/** Starts what the options ask for, and returns the function that stops it. Ends the command if it cannot start. */
+export async function publishMetrics(context: Context, options: Options): Promise<() => void> {
+  const { "metrics-listen": address, "metrics-file": path } = options;
+  const stopServing = address === undefined ? null : await serveMetrics(context, address);
+  try {
+    const stopWriting = path === undefined ? null : await writeMetrics(context, resolve(path));
+    return () => {
+      stopServing?.();
+      stopWriting?.();
+    };
+  } catch (error) {
+    stopServing?.();
+    throw error;
+  }
+}
+
+async function collectMetrics({ core, tell }: Context): Promise<string> {
+  const request = async <N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>> => {
+    const reply = await core.handle(name, argument);
+    if (!reply.ok) throw new Error(tell(reply.sentence));
+    return reply.value;
+  };
+  const fleet = await request("fleet:read", undefined);
+  const clusters = await Promise.all(
+    fleet.map(async (summary) => ({ summary, assessment: await request("cluster:read", { clusterId: summary.clusterId }) })),
+  );
+  return formatMetrics(clusters, await request("alerts:list", undefined), Date.now());
+}
+
+function describeError(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+async function serveMetrics(context: Context, address: string): Promise<() => void> {
+  const [, bracketed, plain, port] = /^(?:(?:\[([^\]]+)\]|([^:]+)):)?(\d{1,5})$/.exec(address) ?? [];
+  if (!(Number(port) >= 1 && Number(port) <= 65_535)) refuseValue("--metrics-listen", address, "cli/expected.listen");
+  const server = createServer((request, response) => {
+    const reply = (status: number, text: string): void =>
+      void response.writeHead(status, { "content-type": "text/plain; version=0.0.4; charset=utf-8" }).end(text);
+    if (request.url?.split("?")[0] !== "/metrics") return reply(404, "The metrics are at /metrics.\n");
+    collectMetrics(context).then(
+      (text) => reply(200, text),
+      (error: unknown) => reply(500, `${describeError(error)}\n`),
+    );
+  });
+  await once(server.listen(Number(port), bracketed ?? plain ?? "127.0.0.1"), "listening").catch((error: unknown) =>
+    fail(context, sentence("cli/metrics-not-served", { address, problem: describeError(error) })),
+  );
+  return () => {
+    server.close();
+    server.closeAllConnections();
+  };
+}
+
+async function writeMetrics(context: Context, path: string): Promise<() => void> {
+  if (!path.endsWith(".prom")) refuseValue("--metrics-file", path, "cli/expected.prom-file");
+  const describe = (error: unknown): ReturnType<typeof sentence> =>
+    sentence("cli/metrics-not-written", { path, problem: describeError(error) });
+  // The collector must never see half a file. It runs under another account, so the file keeps the default mode.
+  const write = async (): Promise<void> => {
+    await writeFile(`${path}.new`, await collectMetrics(context));
+    await rename(`${path}.new`, path);
+  };
+  await write().catch((error: unknown) => fail(context, describe(error)));
+  const report = (error: unknown): void => context.parts.err(context.tell(describe(error)));
+  const timer = setInterval(() => void write().catch(report), writeEveryMs);
+  return () => clearInterval(timer);
+}
