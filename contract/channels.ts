@@ -163,12 +163,14 @@ export const requests = {
   "hosts:list": request(nothing, z.array(knownHostSchema)),
   /** The file is chosen in the desktop's own dialog, so that a view cannot have any file read; null when it was closed. */
   "hosts:preview-import": request(
-    z.object({
-      format: importFormatSchema.nullable(),
-      columns: z.array(columnChoiceSchema).max(200).optional(),
-      /** Reads the file of the last preview again instead of asking for one. */
-      isSameFile: z.boolean().optional(),
-    }).strict(),
+    z
+      .object({
+        format: importFormatSchema.nullable(),
+        columns: z.array(columnChoiceSchema).max(200).optional(),
+        /** Reads the file of the last preview again instead of asking for one. */
+        isSameFile: z.boolean().optional(),
+      })
+      .strict(),
     importPreviewSchema.nullable(),
   ),
   /** Names what was shown, and never carries hosts. */

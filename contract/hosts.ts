@@ -12,7 +12,17 @@ export const importedHostSchema = z.object({
 });
 export type ImportedHost = z.infer<typeof importedHostSchema>;
 
-export const importFormats = ["ansible-ini", "ansible-yaml", "ansible-toml", "csv", "xlsx", "host-list", "etc-hosts", "clush-groups", "ssh-config"] as const;
+export const importFormats = [
+  "ansible-ini",
+  "ansible-yaml",
+  "ansible-toml",
+  "csv",
+  "xlsx",
+  "host-list",
+  "etc-hosts",
+  "clush-groups",
+  "ssh-config",
+] as const;
 export const importFormatSchema = z.enum(importFormats);
 export type ImportFormat = z.infer<typeof importFormatSchema>;
 
@@ -21,7 +31,9 @@ const columnMeaningSchema = z.enum(columnMeanings);
 export type ColumnMeaning = z.infer<typeof columnMeaningSchema>;
 
 /** The operator's meaning for a column of a table, which is named by its heading or by its number from 1. */
-export const columnChoiceSchema = z.object({ column: z.string().min(1).max(100), meaning: columnMeaningSchema }).strict();
+export const columnChoiceSchema = z
+  .object({ column: z.string().min(1).max(100), meaning: columnMeaningSchema })
+  .strict();
 export type ColumnChoice = z.infer<typeof columnChoiceSchema>;
 
 /** How a column was understood. `example` is its first value, and empty for a column of passwords. */

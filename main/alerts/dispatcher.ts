@@ -7,7 +7,8 @@ import { resolveSecrets, type SecretReaders } from "./secrets";
 import { services } from "./services/registry";
 import type { Delivery } from "./services/service";
 import { createEvent, findQueue, updateQueue, type AlertEvent, type AlertState } from "./state";
-import { coversCluster, forgetRemoved, trackPoll, type Poll, type Wording } from "./track";
+import { coversCluster, forgetRemoved, trackPoll, type Poll } from "./track";
+import type { Wording } from "./text";
 
 export interface DispatcherDeps extends SecretReaders {
   readonly stored: { read(): AlertState; write(state: AlertState): Promise<void> };

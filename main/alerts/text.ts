@@ -1,8 +1,13 @@
 // Plain-text messages for people: chat and e-mail.
 import { alertLevels } from "../../contract/alerts";
-import { sentence } from "../../contract/sentence";
+import { sentence, type Sentence } from "../../contract/sentence";
 import type { AlertEvent } from "./state";
-import type { Wording } from "./track";
+
+/** The message catalogue of the operator's language. */
+export interface Wording {
+  has(this: void, code: string): boolean;
+  format(message: Sentence): string;
+}
 
 const maxLineBytes = 900;
 /** Room for the line that says how many events were left out. */

@@ -4,14 +4,9 @@ import type { Assessment } from "../../contract/assessment";
 import { isSeenOnce, saidOf, worstFirst } from "../../contract/findings";
 import type { Finding, Subject } from "../../contract/health";
 import type { Cluster } from "../../contract/inventory";
-import type { Sentence } from "../../contract/sentence";
 import { enqueue } from "./queue";
+import type { Wording } from "./text";
 import { createEvent, type ActiveAlert, type Alert, type AlertEvent, type AlertState } from "./state";
-
-export interface Wording {
-  has(this: void, code: string): boolean;
-  format(message: Sentence): string;
-}
 
 export interface Poll {
   readonly cluster: Cluster;

@@ -1,4 +1,11 @@
-import { alertLevels, channelDefaults, channelKinds, channelNameSchema, type Channel, type ChannelStatus } from "../../contract/alerts";
+import {
+  alertLevels,
+  channelDefaults,
+  channelKinds,
+  channelNameSchema,
+  type Channel,
+  type ChannelStatus,
+} from "../../contract/alerts";
 import { environments } from "../../contract/inventory";
 import { sentence } from "../../contract/sentence";
 import { ask, chooseValue, clusterNamed, fail, refuseValue, type Context } from "./context";
@@ -22,13 +29,18 @@ async function readChannelOptions(context: Context, options: Options): Promise<P
     ...(from !== undefined && { from }),
     ...(to !== undefined && { to: to.flatMap((list) => list.split(",")).map((address) => address.trim()) }),
     ...(level !== undefined && { minLevel: chooseValue("--level", level, alertLevels) }),
-    ...(cluster !== undefined && { clusterIds: await Promise.all(withoutAll(cluster).map((name) => clusterNamed(context, name))) }),
+    ...(cluster !== undefined && {
+      clusterIds: await Promise.all(withoutAll(cluster).map((name) => clusterNamed(context, name))),
+    }),
     ...(environment !== undefined && {
       environments: withoutAll(environment).map((name) => chooseValue("--environment", name, environments)),
     }),
-    ...(quietHours !== undefined && { ignoresQuietHours: chooseValue("--quiet-hours", quietHours, ["hold", "send"]) === "send" }),
+    ...(quietHours !== undefined && {
+      ignoresQuietHours: chooseValue("--quiet-hours", quietHours, ["hold", "send"]) === "send",
+    }),
     ...(heartbeat !== undefined && {
-      heartbeatMinutes: heartbeat === "off" ? 0 : parseDurationMs("--heartbeat", heartbeat, 7, "cli/expected.heartbeat") / 60_000,
+      heartbeatMinutes:
+        heartbeat === "off" ? 0 : parseDurationMs("--heartbeat", heartbeat, 7, "cli/expected.heartbeat") / 60_000,
     }),
   };
 }
@@ -44,7 +56,8 @@ function printStatus({ parts, tell }: Context, status: ChannelStatus): void {
   const delivery = at === null ? sentence("alerts/status.unused") : sentence("alerts/status.delivered", { at });
   parts.out([channel.name, channel.kind, channel.minLevel, tell(delivery)].join("\t"));
   if (failure !== null) parts.out(`  ${describeFailure(tell, status, queuedCount)}`);
-  for (const { reason, ...facts } of dropped) parts.out(`  ${tell(sentence("alerts/status.dropped", facts))} ${tell(reason)}`);
+  for (const { reason, ...facts } of dropped)
+    parts.out(`  ${tell(sentence("alerts/status.dropped", facts))} ${tell(reason)}`);
 }
 
 export function describeFailure(tell: Context["tell"], { channel, failure }: ChannelStatus, count: number): string {

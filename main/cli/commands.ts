@@ -1,7 +1,19 @@
 /** The first word of every command. The app's program imports this, and not the commands, to decide whether to open a window. */
 export const commands: readonly string[] = [
   ...["status", "check", "report", "watch", "doctor", "actions", "recover", "failover", "switchover", "runs"],
-  ...["may-stop", "maintenance", "automatic", "alerts", "add", "discover", "list", "import", "login", "settings", "certificates"],
+  ...[
+    "may-stop",
+    "maintenance",
+    "automatic",
+    "alerts",
+    "add",
+    "discover",
+    "list",
+    "import",
+    "login",
+    "settings",
+    "certificates",
+  ],
   ...["rename", "remove", "preferences", "verify-audit", "completion", "help"],
 ];
 

@@ -30,7 +30,10 @@ export function differenceLines(preview: ImportPreview, tell: Tell): readonly st
 }
 
 /** Says which format and encoding were assumed, and how the columns of a table were understood. */
-export function describeReading({ format, encoding, columns, added, unchangedCount }: ImportPreview, tell: Tell): readonly string[] {
+export function describeReading(
+  { format, encoding, columns, added, unchangedCount }: ImportPreview,
+  tell: Tell,
+): readonly string[] {
   // Without any of these, the file could not be opened.
   if (encoding === null && columns.length + added.length + unchangedCount === 0) return [];
   const meanings = columns.flatMap(({ heading, meaning, example }, index) =>

@@ -116,7 +116,11 @@ export const importCommand: CoreCommand = {
   name: "import",
   arguments: "<file>",
   options: ["as", "column", "accept"],
-  examples: ["import hosts.ini", "import hosts.txt --as csv --accept", "import servers.xlsx --column 2=address --column Owner=user"],
+  examples: [
+    "import hosts.ini",
+    "import hosts.txt --as csv --accept",
+    "import servers.xlsx --column 2=address --column Owner=user",
+  ],
   access: "read",
   createsDirectory: true,
   run: async (context, [path = ""], options) => {
@@ -125,10 +129,9 @@ export const importCommand: CoreCommand = {
     const columns = (options.column ?? []).map(parseColumnChoice);
     context.files.openPath = resolve(path);
     const preview =
-      (await ask(context, "hosts:preview-import", { format, columns })) ?? fail(context, sentence("cli/no-file", { path }));
+      (await ask(context, "hosts:preview-import", { format, columns })) ??
+      fail(context, sentence("cli/no-file", { path }));
     const { added, changed, gone, unreadable, notTaken, unchangedCount, importId } = preview;
-    // On standard error, because scripts read the lines below.
-    for (const line of describeReading(preview, tell)) parts.err(line);
     for (const line of differenceLines(preview, tell)) parts.out(line);
     const removed = gone.filter(({ kept }) => kept === null).map(({ host }) => host.name);
     const changeCount = added.length + changed.length + removed.length;
@@ -136,6 +139,8 @@ export const importCommand: CoreCommand = {
     if (isApplied)
       parts.out(tell(sentence("cli/imported", { ...(await ask(context, "hosts:accept-import", { importId })) })));
     else if (changeCount > 0) parts.out(tell(sentence("cli/import-waits")));
+    // Last and on standard error, because scripts read the lines above.
+    for (const line of describeReading(preview, tell)) parts.err(line);
     const describe = ({ file, line, what }: ImportProblem): object => ({ file, line, ...toMessage(context, what) });
     context.data({
       ...{ format: preview.format, isApplied, removed, unchangedCount },

@@ -35,7 +35,10 @@ async function collectMetrics({ core, tell }: Context): Promise<string> {
   };
   const fleet = await request("fleet:read", undefined);
   const clusters = await Promise.all(
-    fleet.map(async (summary) => ({ summary, assessment: await request("cluster:read", { clusterId: summary.clusterId }) })),
+    fleet.map(async (summary) => ({
+      summary,
+      assessment: await request("cluster:read", { clusterId: summary.clusterId }),
+    })),
   );
   return formatMetrics(clusters, await request("alerts:list", undefined), Date.now());
 }

@@ -39,13 +39,13 @@ export const watchCommand: CoreCommand = {
     if ("problem" in passwords) fail(context, passwords.problem);
     const stopMetrics = await publishMetrics(context, options);
     try {
-    printChanges(context, names);
-    await readFleet();
-    printEvent(context, "started", tell(sentence("cli/watching", { count: names.size })), { clusters: names.size });
-    printNotices(context, await ask(context, "damage:read", undefined));
-    for (const run of (await readAllRuns(context)).filter(needsAttention)) printUnfinishedRun(context, run);
-    while (names.size === 0 && !(await Promise.race([ended, pause(inventoryEveryMs, false)]))) await readFleet();
-    await ended;
+      printChanges(context, names);
+      await readFleet();
+      printEvent(context, "started", tell(sentence("cli/watching", { count: names.size })), { clusters: names.size });
+      printNotices(context, await ask(context, "damage:read", undefined));
+      for (const run of (await readAllRuns(context)).filter(needsAttention)) printUnfinishedRun(context, run);
+      while (names.size === 0 && !(await Promise.race([ended, pause(inventoryEveryMs, false)]))) await readFleet();
+      await ended;
     } finally {
       stopMetrics();
     }

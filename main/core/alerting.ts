@@ -12,7 +12,7 @@ import { sentence, type Sentence } from "../../contract/sentence";
 import { checkChannel, isLiteralSecret } from "../alerts/channel-check";
 import { createDispatcher } from "../alerts/dispatcher";
 import { alertStateSchema, emptyAlertState } from "../alerts/state";
-import type { Wording } from "../alerts/track";
+import type { Wording } from "../alerts/text";
 import { openDocument, type DamageCare } from "../store/durable-file";
 import { takeLock, type Lock } from "../store/lock";
 import { isQuietNow } from "./alarms";

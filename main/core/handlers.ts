@@ -60,16 +60,21 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     clusters: () => parts.inventory.read(),
     choosePath: () => parts.core.shell.chooseOpenPath(),
     read: (path, format, columns) =>
-      readHosts(path, format, {
-        path: parts.sshConfigPath,
-        read: async () => {
-          const config = await parts.config();
-          const refusedLines = brokenLines(config).map(
-            ({ at, problem, facts }) => refused(at, problem, facts).sentence,
-          );
-          return { hosts: listHosts(config), refused: refusedLines };
+      readHosts(
+        path,
+        format,
+        {
+          path: parts.sshConfigPath,
+          read: async () => {
+            const config = await parts.config();
+            const refusedLines = brokenLines(config).map(
+              ({ at, problem, facts }) => refused(at, problem, facts).sentence,
+            );
+            return { hosts: listHosts(config), refused: refusedLines };
+          },
         },
-      }, columns),
+        columns,
+      ),
     newId: randomUUID,
     refuseWhileRecovering: () => refuseWhileRecovering("request/import-recovering"),
     changed: followHosts,

@@ -8,7 +8,11 @@ export interface Address {
 
 /** Removes what input methods and web pages leave in a cell: full-width forms, the Chinese full stop and invisible characters. */
 export function normalizeCell(text: string): string {
-  return text.normalize("NFKC").replaceAll("。", ".").replace(/\p{Cf}/gu, "").trim();
+  return text
+    .normalize("NFKC")
+    .replaceAll("。", ".")
+    .replace(/\p{Cf}/gu, "")
+    .trim();
 }
 
 const placeholder = /^(?:n\.?a\.?|none|null|nil|tbd|todo|unknown|dhcp|无|暂无|待定|未知|未分配)$/i;

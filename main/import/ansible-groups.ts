@@ -44,8 +44,10 @@ function readGroups(groups: object, at: Position, inventory: Inventory, hostVari
       else
         for (const [name, value] of listEntries(content)) {
           if (section === "vars") setGroupVariable(inventory, group, name, toValue(value, at), at);
-          else if (section === "hosts") addHost(inventory, group, name, value ?? (isRecord(hostVariables) ? hostVariables[name] : null), at);
-          else if (!addChild(inventory, group, name)) addProblem(inventory, at, "import/group-in-itself", { group, child: name });
+          else if (section === "hosts")
+            addHost(inventory, group, name, value ?? (isRecord(hostVariables) ? hostVariables[name] : null), at);
+          else if (!addChild(inventory, group, name))
+            addProblem(inventory, at, "import/group-in-itself", { group, child: name });
         }
     }
   }

@@ -90,7 +90,8 @@ function readHost(inventory: Inventory, group: string, line: string, at: Positio
     return;
   }
   const found = hostsOf(written);
-  const isBroken = found === null || (written.endsWith(":") && found.port === null) || written === "---" || /[,;]/.test(written);
+  const isBroken =
+    found === null || (written.endsWith(":") && found.port === null) || written === "---" || /[,;]/.test(written);
   if (isBroken) {
     addProblem(inventory, at, "import/host-pattern-broken", { pattern: written });
     return;

@@ -25,13 +25,22 @@ export function readCsvHosts(text: string, file: string, choices: readonly Colum
 export function detectSeparator(text: string): { readonly separator: string; readonly headingCount: number } {
   const lines = text.slice(0, 64 << 10).split(/[\r\n]+/, maxRowsBeforeHeadings + 1);
   const candidates = separators.map((separator) => {
-    const rows = lines.map((line) => line.replaceAll('"', "").trim().split(separator === " " ? /\s+/ : separator));
+    const rows = lines.map((line) =>
+      line
+        .replaceAll('"', "")
+        .trim()
+        .split(separator === " " ? /\s+/ : separator),
+    );
     // Prose is separated by spaces too, so that line must consist of nothing but headings.
-    const counts = rows.map((cells) => (separator === " " && countHeadings(cells) < cells.length ? 0 : countHeadings(cells)));
+    const counts = rows.map((cells) =>
+      separator === " " && countHeadings(cells) < cells.length ? 0 : countHeadings(cells),
+    );
     const cellCount = separator === " " ? 0 : rows.reduce((sum, cells) => sum + cells.length, 0);
     return { separator, headingCount: Math.max(...counts), cellCount };
   });
-  return candidates.reduce((best, one) => ((one.headingCount - best.headingCount || one.cellCount - best.cellCount) > 0 ? one : best));
+  return candidates.reduce((best, one) =>
+    (one.headingCount - best.headingCount || one.cellCount - best.cellCount) > 0 ? one : best,
+  );
 }
 
 function quoteProblem(code: string | undefined): string {
@@ -74,10 +83,15 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
       return undefined;
     },
   });
-  const records = parsed as readonly { readonly record: readonly string[]; readonly info: { readonly lines: number } }[];
+  const records = parsed as readonly {
+    readonly record: readonly string[];
+    readonly info: { readonly lines: number };
+  }[];
   if (records.length > maxRows) throw new TooMuch();
   // A comment, or the rule under the headings of a Markdown table. Some tools write the headings themselves as a comment.
   const isDecoration = (cells: readonly string[]): boolean =>
     (/^#(?:\D|$)/.test(cells[0] ?? "") && countHeadings(cells) < 2) || cells.every((cell) => /^[-=+:\s]*$/.test(cell));
-  return records.filter(({ record }) => !isDecoration(record)).map(({ record, info }) => ({ cells: record, line: info.lines }));
+  return records
+    .filter(({ record }) => !isDecoration(record))
+    .map(({ record, info }) => ({ cells: record, line: info.lines }));
 }

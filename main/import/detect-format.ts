@@ -13,7 +13,9 @@ const sampleLineCount = 200;
 export function detectFormat(path: string, text: string): Exclude<ImportFormat, "xlsx"> {
   const extension = extname(path).toLowerCase();
   const sample = text.slice(0, sampleBytes);
-  const lines = listLines(sample).slice(0, sampleLineCount).map((line) => line.text);
+  const lines = listLines(sample)
+    .slice(0, sampleLineCount)
+    .map((line) => line.text);
   const [first = ""] = lines;
   const isSheet = [".csv", ".tsv"].includes(extension);
   // TOML and INI look alike, so Ansible too decides between them by the extension.
@@ -23,7 +25,8 @@ export function detectFormat(path: string, text: string): Exclude<ImportFormat, 
   if (isYamlStart(first) && !isSheet && !isClushGroups(lines)) return "ansible-yaml";
   if (headingCount >= 2 || /^sep=.$/i.test(first)) return "csv";
   if (lines.some((line) => /^(?:Host|Match|Include)\s+\S/i.test(line)) && !isSheet) return "ssh-config";
-  if (isSheet || (headingCount === 1 && (extension === ".txt" || (separator !== " " && first.includes(separator))))) return "csv";
+  if (isSheet || (headingCount === 1 && (extension === ".txt" || (separator !== " " && first.includes(separator)))))
+    return "csv";
   if ([".yml", ".yaml", ".json"].includes(extension)) return "ansible-yaml";
   if (/^(?:config|ssh_config)$/.test(basename(path))) return "ssh-config";
   if (lines.length === 0 || lines.some((line) => line.includes("="))) return "ansible-ini";
@@ -39,17 +42,22 @@ function isYamlStart(line: string): boolean {
 }
 
 function isClushGroups(lines: readonly string[]): boolean {
-  const isGroup = (line: string): boolean => /^[\w.-]+:(?:$|\s+[\w@])/.test(line) && !/^(?:hosts|children|vars|plugin):/.test(line);
+  const isGroup = (line: string): boolean =>
+    /^[\w.-]+:(?:$|\s+[\w@])/.test(line) && !/^(?:hosts|children|vars|plugin):/.test(line);
   return lines.every(isGroup) && lines.some((line) => !line.endsWith(":"));
 }
 
 function isEtcHostsLine(line: string): boolean {
   const [address = "", ...names] = line.split(/\s+/);
-  return isIP(address) !== 0 && names.length > 0 && names.every((name) => /^[\w.-]*[a-z][\w.-]*$/i.test(name.slice(0, 255)));
+  return (
+    isIP(address) !== 0 && names.length > 0 && names.every((name) => /^[\w.-]*[a-z][\w.-]*$/i.test(name.slice(0, 255)))
+  );
 }
 
 /** A list holds only names or only IP addresses in one line. A row of a table mixes them, or has a port. */
 function mixesColumns(line: string): boolean {
-  const kinds = splitNodeSets(line).map((word) => (/^\d+$/.test(word) ? "number" : isIP(parseAddress(word)?.host ?? "") !== 0));
+  const kinds = splitNodeSets(line).map((word) =>
+    /^\d+$/.test(word) ? "number" : isIP(parseAddress(word)?.host ?? "") !== 0,
+  );
   return new Set(kinds).size > 1;
 }

@@ -17,12 +17,16 @@ export function expandNodeSet(set: string): readonly string[] | null {
   const tails = expandNodeSet(tail);
   if (tails === null || !numbers.every((one) => one !== null)) return null;
   const all = numbers.flat();
-  return all.length * tails.length > maxNames ? null : all.flatMap((number) => tails.map((rest) => head + number + rest));
+  return all.length * tails.length > maxNames
+    ? null
+    : all.flatMap((number) => tails.map((rest) => head + number + rest));
 }
 
 function expandRange(range: string): readonly string[] | null {
   const [, first, last = first, step = "1"] = /^(\d+)(?:-(\d+)(?:\/([1-9]\d*))?)?$/.exec(range) ?? [];
   const count = Math.floor((Number(last) - Number(first)) / Number(step)) + 1;
   if (first === undefined || count < 1 || count > maxNames) return null;
-  return Array.from({ length: count }, (_, at) => String(Number(first) + at * Number(step)).padStart(first.length, "0"));
+  return Array.from({ length: count }, (_, at) =>
+    String(Number(first) + at * Number(step)).padStart(first.length, "0"),
+  );
 }

@@ -24,7 +24,8 @@ export function listLines(text: string): readonly Line[] {
 function readEntry(written: string, at: Position): ReadRow {
   const address = parseAddress(written);
   const login = address && loginFrom({ ...address, identityFile: null, jump: null });
-  if (login === null) return { at, name: "", problem: problem(at, "import/address-invalid", { address: hidePassword(written) }) };
+  if (login === null)
+    return { at, name: "", problem: problem(at, "import/address-invalid", { address: hidePassword(written) }) };
   return { at, name: login.host, host: { name: login.host, login, groups: [], source: at.file } };
 }
 
@@ -56,7 +57,8 @@ export function readEtcHosts(text: string, file: string): FoundHosts {
   for (const line of lines) {
     const [host = "", name = ""] = line.text.split(/\s+/);
     if (/^(?:127\.|0\.0\.0\.0$|255\.255\.255\.255$|::1?$|f[ef]\w\w:)/i.test(host)) continue;
-    if (isIP(host) === 0 || !isHostAddress(name)) unreadable.push(problem({ file, line: line.number }, "import/etc-hosts-line"));
+    if (isIP(host) === 0 || !isHostAddress(name))
+      unreadable.push(problem({ file, line: line.number }, "import/etc-hosts-line"));
     else if (!hosts.has(name)) hosts.set(name, { name, login: { host }, groups: [], source: file });
   }
   return { hosts: [...hosts.values()], unreadHosts: [], isPartial: unreadable.length > 0, unreadable, notTaken: [] };
@@ -83,9 +85,16 @@ export function readClushGroups(text: string, file: string): FoundHosts {
       for (const reference of sets.filter((set) => set.startsWith("@")))
         if (definitions.has(reference.slice(1))) included.add(reference.slice(1));
         else report(problem(at, "import/clush-group-unknown", { group: reference }));
-      for (const row of expand(sets.filter((set) => !set.startsWith("@")), at))
+      for (const row of expand(
+        sets.filter((set) => !set.startsWith("@")),
+        at,
+      ))
         if ("problem" in row) report(row.problem);
-        else hosts.set(row.name, { ...row.host, groups: [...new Set([...(hosts.get(row.name)?.groups ?? []), group])].sort() });
+        else
+          hosts.set(row.name, {
+            ...row.host,
+            groups: [...new Set([...(hosts.get(row.name)?.groups ?? []), group])].sort(),
+          });
     }
   }
   return { hosts: [...hosts.values()], unreadHosts: [], isPartial: unreadable.length > 0, unreadable, notTaken: [] };

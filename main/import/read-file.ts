@@ -32,7 +32,9 @@ export async function readContent(path: string): Promise<Content> {
     if ((about.mode & 0o111) !== 0 && signature.startsWith("2321")) return refuse(problem(whole, "import/is-program"));
     const decoded = decodeText(bytes);
     if (decoded === null) return refuse(problem(whole, "import/not-text"));
-    return decoded.text.startsWith("$ANSIBLE_VAULT;") ? refuse(problem(whole, "import/file-sealed")) : { kind: "text", ...decoded };
+    return decoded.text.startsWith("$ANSIBLE_VAULT;")
+      ? refuse(problem(whole, "import/file-sealed"))
+      : { kind: "text", ...decoded };
   } catch (error) {
     return refuse(describeReadError(path, error));
   }
@@ -42,14 +44,21 @@ export function describeReadError(path: string, error: unknown): ImportProblem {
   const { code, message } = error as NodeJS.ErrnoException;
   const whole = { file: path, line: null };
   if (code === "ERR_ENCODING_INVALID_ENCODED_DATA") return problem(whole, "import/not-text");
-  return code === "ENOENT" ? problem(whole, "import/no-file") : problem(whole, "import/unreadable", { problem: message });
+  return code === "ENOENT"
+    ? problem(whole, "import/no-file")
+    : problem(whole, "import/unreadable", { problem: message });
 }
 
 /** What Ansible skips in an inventory directory. Releases before 2.19 skip `.ini` as well. */
-const skippedName = /^\.|^(?:group_vars|host_vars|vars_plugins)$|(?:~|\.(?:pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry))$/;
+const skippedName =
+  /^\.|^(?:group_vars|host_vars|vars_plugins)$|(?:~|\.(?:pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry))$/;
 
 /** Lists the inventory files below a directory in the order in which Ansible reads them. Throws TooMuch. */
-export async function listInventoryFiles(directory: string, files: string[] = [], seen = { count: 0 }): Promise<readonly string[]> {
+export async function listInventoryFiles(
+  directory: string,
+  files: string[] = [],
+  seen = { count: 0 },
+): Promise<readonly string[]> {
   const entries = (await readdir(directory, { withFileTypes: true })).filter(({ name }) => !skippedName.test(name));
   seen.count += entries.length;
   if (seen.count > maxDirectoryFiles) throw new TooMuch();

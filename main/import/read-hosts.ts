@@ -99,7 +99,8 @@ async function withinLimits(path: string, read: () => Promise<FoundHosts>): Prom
     const found = await read();
     return { ...found, unreadable: shorten(found.unreadable, path), notTaken: shorten(found.notTaken, path) };
   } catch (error) {
-    if (error instanceof TooMuch) return nothingRead(problem(error.at ?? { file: path, line: null }, "import/too-much"));
+    if (error instanceof TooMuch)
+      return nothingRead(problem(error.at ?? { file: path, line: null }, "import/too-much"));
     if (error instanceof Error && "syscall" in error) return nothingRead(describeReadError(path, error));
     throw error;
   }

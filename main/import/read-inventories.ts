@@ -16,14 +16,20 @@ import { mostYamlBytes } from "./yaml-reader";
 export async function readInventoryFile(text: string, path: string, format: ImportFormat): Promise<FoundHosts> {
   const inventory = emptyInventory();
   const refused = addInventory(text, path, format, inventory);
-  return refused === null ? addVariables(inventory, path, [dirname(path)], await findConfig(path)) : nothingRead(refused);
+  return refused === null
+    ? addVariables(inventory, path, [dirname(path)], await findConfig(path))
+    : nothingRead(refused);
 }
 
 /**
  * Reads files and directories into one inventory, each added to those before it, as Ansible does. `source` is what the hosts are stored as
  * coming from.
  */
-export async function readInventories(paths: readonly string[], source: string, config?: AnsibleConfig): Promise<FoundHosts> {
+export async function readInventories(
+  paths: readonly string[],
+  source: string,
+  config?: AnsibleConfig,
+): Promise<FoundHosts> {
   const inventory = emptyInventory();
   const absent: ImportProblem[] = [];
   const variableDirectories: string[] = [];
@@ -35,7 +41,8 @@ export async function readInventories(paths: readonly string[], source: string, 
       const content = isDirectory ? await readContent(file) : top;
       let refused: ImportProblem | null = problem({ file, line: null }, "import/no-inventory");
       if (content.kind === "refused") refused = content.problem;
-      if (content.kind === "text") refused = addInventory(content.text, file, detectFormat(file, content.text), inventory);
+      if (content.kind === "text")
+        refused = addInventory(content.text, file, detectFormat(file, content.text), inventory);
       // Ansible goes on without a missing file. One that exists and cannot be read might say anything about the other files' hosts.
       if (refused?.what.code === "import/no-file") absent.push(refused);
       else if (refused !== null) return nothingRead(refused);
@@ -96,4 +103,3 @@ function laterWins(folders: readonly FolderVariables[]): FolderVariables {
     host: (name) => new Map(folders.flatMap((folder) => [...folder.host(name)])),
   };
 }
-

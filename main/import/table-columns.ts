@@ -11,16 +11,32 @@ const headings: readonly (readonly [Kind, rank: number, RegExp])[] = [
   ["name", 2, /^(?:name|alias|inventoryhostname|名称|名字|别名)$/],
   ["host", 3, /^(?:hostname|主机名称?)$/],
   ["host", 2, /^hosts?$/],
-  ["host", 1, /^(?:(?:server|node|machine|computer|instance|vm)(?:name|s)?|fqdn|dns(?:name)?|(?:主机|服务器|节点|机器|实例|设备)(?:名称?)?|域名)$/],
+  [
+    "host",
+    1,
+    /^(?:(?:server|node|machine|computer|instance|vm)(?:name|s)?|fqdn|dns(?:name)?|(?:主机|服务器|节点|机器|实例|设备)(?:名称?)?|域名)$/,
+  ],
   ["address", 3, /^(?:ansible(?:ssh)?host|ssh(?:host|ip|address|地址))$/],
-  ["address", 2, /^(?:address|addr|ip(?:v[46])?(?:address|addr|地址)?|地址|(?:host|server|主机|服务器)(?:ip|address|ipaddress|地址|ip地址))$/],
-  ["address", 1, /^(?:private|public|internal|external|primary|management|mgmt|node|lan|内网|外网|私网|公网|私有|管理|业务|节点)(?:ip(?:v[46])?(?:address|地址)?|address|地址)$/],
+  [
+    "address",
+    2,
+    /^(?:address|addr|ip(?:v[46])?(?:address|addr|地址)?|地址|(?:host|server|主机|服务器)(?:ip|address|ipaddress|地址|ip地址))$/,
+  ],
+  [
+    "address",
+    1,
+    /^(?:private|public|internal|external|primary|management|mgmt|node|lan|内网|外网|私网|公网|私有|管理|业务|节点)(?:ip(?:v[46])?(?:address|地址)?|address|地址)$/,
+  ],
   ["user", 3, /^(?:ansible(?:ssh)?user|(?:ssh|login|登录)(?:user(?:name)?|用户名?|[账帐][号户]))$/],
   ["user", 2, /^(?:user(?:name)?|用户名?)$/],
   ["user", 1, /^(?:login|[账帐][号户]|登录名)$/],
   ["port", 3, /^(?:ansible(?:ssh)?port|ssh(?:port|端口号?)|登录端口)$/],
   ["port", 2, /^(?:port(?:number)?|端口号?)$/],
-  ["key", 2, /^(?:identityfile|(?:ssh|private)?key(?:file|path)?|ansible(?:ssh)?privatekeyfile|(?:密钥|私钥)(?:文件|路径)?)$/],
+  [
+    "key",
+    2,
+    /^(?:identityfile|(?:ssh|private)?key(?:file|path)?|ansible(?:ssh)?privatekeyfile|(?:密钥|私钥)(?:文件|路径)?)$/,
+  ],
   ["jump", 2, /^(?:jump(?:host)?|proxyjump|bastion(?:host)?|跳板机|堡垒机)$/],
   ["groups", 2, /^(?:(?:host)?groups?|分组|组|组名|主机组)$/],
 ];
@@ -60,12 +76,15 @@ export function countHeadings(cells: readonly string[], choices: readonly Column
 
 /** Returns the index of the row with the most known headings, the first of equals; -1 if there is none. */
 export function findHeadingRow(rows: readonly (readonly string[])[], choices: readonly ColumnChoice[] = []): number {
-  const firstData = rows.findIndex((cells, at) => at > maxRowsBeforeHeadings || cells.some((cell) => isIP(cell.trim()) !== 0));
+  const firstData = rows.findIndex(
+    (cells, at) => at > maxRowsBeforeHeadings || cells.some((cell) => isIP(cell.trim()) !== 0),
+  );
   const counts = rows.slice(0, firstData < 0 ? undefined : firstData).map((cells) => countHeadings(cells, choices));
   const most = Math.max(0, ...counts);
   const at = most === 0 ? -1 : counts.indexOf(most);
   // In a plain list, a host that is called "server" or "node" does not make the hosts above it a title.
-  const isBelowHosts = most === 1 && rows.slice(0, at).some((cells) => cells.length === 1 && parseAddress(cells[0] ?? "") !== null);
+  const isBelowHosts =
+    most === 1 && rows.slice(0, at).some((cells) => cells.length === 1 && parseAddress(cells[0] ?? "") !== null);
   return isBelowHosts ? -1 : at;
 }
 
@@ -92,12 +111,17 @@ export function assignColumns(names: readonly string[], choices: readonly Column
     if (tied.length > 0) rivals = [winner, ...tied].map(({ index }) => index);
   };
   for (const meaning of ["name", "address", "user", "port", "key", "jump", "groups"] as const)
-    award(meaning, claims.filter(({ kind }) => kind === meaning));
-  const listFreeHosts = (): typeof claims => claims.filter(({ kind, index }) => kind === "host" && meanings[index] === "ignore");
+    award(
+      meaning,
+      claims.filter(({ kind }) => kind === meaning),
+    );
+  const listFreeHosts = (): typeof claims =>
+    claims.filter(({ kind, index }) => kind === "host" && meanings[index] === "ignore");
   for (const meaning of ["name", "address"] as const) if (!meanings.includes(meaning)) award(meaning, listFreeHosts());
   // `Host` next to both a name and an address could be either.
   const third = listFreeHosts().find(({ index }) => simplify(names[index] ?? "") === "host");
-  if (third !== undefined && choices.length === 0) rivals = [third.index, meanings.indexOf("address")].sort((one, other) => one - other);
+  if (third !== undefined && choices.length === 0)
+    rivals = [third.index, meanings.indexOf("address")].sort((one, other) => one - other);
   return { meanings, rivals };
 }
 

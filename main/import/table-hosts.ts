@@ -23,16 +23,23 @@ export function readTable(
 ): FoundHosts {
   const { headings, body, line } = splitHeadings(rows, given);
   const at = { file, line };
-  if (body.length > maxHostRows || headings.length > maxColumns) return nothingRead(problem({ file, line: null }, "import/too-much"));
+  if (body.length > maxHostRows || headings.length > maxColumns)
+    return nothingRead(problem({ file, line: null }, "import/too-much"));
   const hasHeadings = headings.some((heading) => heading !== "");
-  const guessed = hasHeadings ? [] : guessChoices(body.map(({ cells }) => cells), headings.length);
+  const guessed = hasHeadings
+    ? []
+    : guessChoices(
+        body.map(({ cells }) => cells),
+        headings.length,
+      );
   const { meanings, rivals } = assignColumns(headings, given.length > 0 ? given : guessed);
   const columns = meanings.map((meaning, index) => describeColumn(headings[index] ?? "", meaning, body, index));
   const refuse = (why: ImportProblem): FoundHosts => ({ ...nothingRead(why), columns });
   const unused = findUnusedChoice(given, headings);
   if (unused !== undefined) return refuse(problem(at, "import/column-unknown", { column: unused.column }));
   const nameColumn = (index: number): string => headings[index] || String(index + 1);
-  if (rivals.length > 0) return refuse(problem(at, "import/csv-column-twice", { columns: rivals.map(nameColumn).join(", ") }));
+  if (rivals.length > 0)
+    return refuse(problem(at, "import/csv-column-twice", { columns: rivals.map(nameColumn).join(", ") }));
   if (!meanings.includes("name") && !meanings.includes("address")) return refuse(problem(at, "import/csv-no-name"));
 
   const notTaken = meanings.flatMap((meaning, index) => {
@@ -40,7 +47,9 @@ export function readTable(
     return meaning === "ignore" && isUsed ? [problem(at, "import/csv-column", { column: nameColumn(index) })] : [];
   });
   // Printed lists repeat their headings on each page.
-  const hostRows = body.filter(({ cells }) => !headings.every((heading, index) => heading === (cells[index] ?? "").trim()));
+  const hostRows = body.filter(
+    ({ cells }) => !headings.every((heading, index) => heading === (cells[index] ?? "").trim()),
+  );
   const found = collectHosts(hostRows.map((row) => readRow(row, meanings, headings, file)));
   const unreadable = [...brokenRows, ...found.unreadable];
   return { ...found, columns, notTaken, unreadable, isPartial: found.isPartial || brokenRows.length > 0 };
@@ -50,7 +59,10 @@ function splitHeadings(
   rows: readonly Row[],
   choices: readonly ColumnChoice[],
 ): { readonly headings: readonly string[]; readonly body: readonly Row[]; readonly line: number } {
-  const known = findHeadingRow(rows.map(({ cells }) => cells), choices);
+  const known = findHeadingRow(
+    rows.map(({ cells }) => cells),
+    choices,
+  );
   // Unknown headings still differ from the rows below, which have IP addresses.
   const hasIp = ({ cells }: Row): boolean => cells.some((cell) => isIP(parseAddress(cell)?.host ?? "") !== 0);
   const [first, second] = rows;
@@ -96,9 +108,13 @@ function readRow(row: Row, meanings: readonly ColumnMeaning[], headings: readonl
   // With a cell too many or too few, the others may have moved to the wrong column.
   const expected = headings.length;
   const isShort = row.cells.length <= meanings.findLastIndex((meaning) => meaning !== "ignore");
-  if (totalRow.test(normalizeCell(row.cells.find((cell) => cell.trim() !== "") ?? "")) && isIP(address?.host ?? "") === 0)
+  if (
+    totalRow.test(normalizeCell(row.cells.find((cell) => cell.trim() !== "") ?? "")) &&
+    isIP(address?.host ?? "") === 0
+  )
     return refuse("import/row-total");
-  if (isShort || countFilled(row) > expected) return refuse("import/csv-row", { name, found: row.cells.length, expected });
+  if (isShort || countFilled(row) > expected)
+    return refuse("import/csv-row", { name, found: row.cells.length, expected });
   if (written === "") return refuse("import/row-no-host");
   if (address === null) return refuse("import/address-invalid", { address: hidePassword(written) });
   // Spreadsheets export whole numbers as 22.0.
@@ -108,10 +124,19 @@ function readRow(row: Row, meanings: readonly ColumnMeaning[], headings: readonl
   const user = read("user") || address.user;
   if (Number(address.port ?? port) !== Number(port) || (address.user ?? user) !== user)
     return refuse("import/address-conflict", { address: written });
-  const login = loginFrom({ host: address.host, user, port, identityFile: read("key") || null, jump: read("jump") || null });
+  const login = loginFrom({
+    host: address.host,
+    user,
+    port,
+    identityFile: read("key") || null,
+    jump: read("jump") || null,
+  });
   if (login === null) return refuse("import/login-invalid", { name });
   if (!isHostName(name) || /[,;]/.test(name)) return refuse("import/name-invalid", { name });
-  const groups = read("groups").split(/[,;|，；、\n]/).map((group) => group.trim()).filter((group) => group !== "");
+  const groups = read("groups")
+    .split(/[,;|，；、\n]/)
+    .map((group) => group.trim())
+    .filter((group) => group !== "");
   return { at, name, host: { name, login, groups: [...new Set(groups)].sort(), source: file } };
 }
 
@@ -136,5 +161,11 @@ export function collectHosts(rows: readonly ReadRow[]): FoundHosts {
     hosts.delete(name);
     unreadHosts.add(name);
   }
-  return { hosts: [...hosts.values()], unreadHosts: [...unreadHosts], isPartial: unreadHosts.has(""), unreadable, notTaken: [] };
+  return {
+    hosts: [...hosts.values()],
+    unreadHosts: [...unreadHosts],
+    isPartial: unreadHosts.has(""),
+    unreadable,
+    notTaken: [],
+  };
 }

@@ -13,24 +13,41 @@ interface Sheet {
 }
 
 /** Reads the first sheet of an .xlsx workbook that has known headings, and names the other such sheets. Throws TooMuch. */
-export async function readWorkbookHosts(bytes: Buffer, file: string, choices: readonly ColumnChoice[]): Promise<FoundHosts> {
+export async function readWorkbookHosts(
+  bytes: Buffer,
+  file: string,
+  choices: readonly ColumnChoice[],
+): Promise<FoundHosts> {
   const whole = { file, line: null };
   let sheets: readonly Sheet[];
   try {
     sheets = (await readSheets(bytes)).filter(({ rows }) => rows.length > 0);
   } catch (error) {
     if (error instanceof TooMuch) throw error;
-    return nothingRead(problem(whole, "import/workbook-broken", { problem: error instanceof Error ? error.message : String(error) }));
+    return nothingRead(
+      problem(whole, "import/workbook-broken", { problem: error instanceof Error ? error.message : String(error) }),
+    );
   }
-  const tables = sheets.filter(({ rows }) => findHeadingRow(rows.map(({ cells }) => cells), choices) >= 0);
+  const tables = sheets.filter(
+    ({ rows }) =>
+      findHeadingRow(
+        rows.map(({ cells }) => cells),
+        choices,
+      ) >= 0,
+  );
   const [chosen = sheets[0], ...others] = tables;
   const found = readTable(chosen?.rows ?? [], file, choices);
-  const skipped = others.map(({ name }) => problem(whole, "import/sheet-not-read", { sheet: name, read: chosen?.name ?? "" }));
+  const skipped = others.map(({ name }) =>
+    problem(whole, "import/sheet-not-read", { sheet: name, read: chosen?.name ?? "" }),
+  );
   return { ...found, notTaken: [...skipped, ...found.notTaken] };
 }
 
 async function readSheets(bytes: Buffer): Promise<readonly Sheet[]> {
-  const [{ unzipSync, zipSync }, { default: readWorkbook }] = await Promise.all([import("fflate"), import("read-excel-file/node")]);
+  const [{ unzipSync, zipSync }, { default: readWorkbook }] = await Promise.all([
+    import("fflate"),
+    import("read-excel-file/node"),
+  ]);
   // The workbook library unpacks without a limit, so it gets an archive that was unpacked within one.
   let unpackedBytes = 0;
   const parts = unzipSync(bytes, {

@@ -69,7 +69,10 @@ function Import(): ReactElement {
     if (columns === undefined) setWork("reading");
     setRefusal(null);
     const asked = format === "" ? null : (format as ImportFormat);
-    const found = await request("hosts:preview-import", columns ? { format: null, columns: [...columns], isSameFile: true } : { format: asked });
+    const found = await request(
+      "hosts:preview-import",
+      columns ? { format: null, columns: [...columns], isSameFile: true } : { format: asked },
+    );
     setWork(null);
     if (!found.ok) return setRefusal(found.sentence);
     // A closed file dialog leaves what was shown before.
@@ -148,7 +151,13 @@ function Import(): ReactElement {
   );
 }
 
-function Preview({ preview, changeColumns }: { readonly preview: ImportPreview; readonly changeColumns: (columns: readonly ColumnChoice[]) => void }): ReactElement {
+function Preview({
+  preview,
+  changeColumns,
+}: {
+  readonly preview: ImportPreview;
+  readonly changeColumns: (columns: readonly ColumnChoice[]) => void;
+}): ReactElement {
   const { word, said } = useWords();
   const { added, changed, gone, unchangedCount, unreadable, notTaken } = preview;
   const isSame = changesOf(preview).total === 0;

@@ -332,6 +332,7 @@ describe("hosts of tables and of ssh_config", () => {
 
 describe("evenkeel import", () => {
   let lines: string[];
+  let readAs = "";
   const evenkeel = (...argv: readonly string[]): Promise<number> => {
     lines = [];
     const tell = (line: string): void => void lines.push(line);
@@ -339,7 +340,7 @@ describe("evenkeel import", () => {
       version: "0",
       standardDirectory: directory,
       out: tell,
-      err: tell,
+      err: (line) => void (line.startsWith("Read as: ") ? (readAs = line) : tell(line)),
     });
   };
   const kept = (): readonly ImportedHost[] =>
@@ -348,6 +349,7 @@ describe("evenkeel import", () => {
   it("shows what an import would change, and changes nothing until it is accepted", async () => {
     const path = put("hosts", "db1 ansible_user=ops\ndb2\n");
     expect(await evenkeel("import", path)).toBe(1);
+    expect(readAs).toContain("ansible-ini, UTF-8");
     expect(lines).toEqual([
       "+ db1: ops@db1",
       "+ db2: db2",

@@ -1,7 +1,7 @@
 import type { Channel, SecretField } from "../../../contract/alerts";
 import type { Sentence } from "../../../contract/sentence";
 import type { AlertEvent } from "../state";
-import type { Wording } from "../track";
+import type { Wording } from "../text";
 
 export type Delivery =
   | { readonly outcome: "delivered" }

@@ -18,7 +18,8 @@ function getIndex(blocks: readonly Block[]): BlockIndex {
   const general: number[] = [];
   let hasFinalMatch = false;
   for (const [position, { condition, entries }] of blocks.entries()) {
-    if (condition.kind !== "host" || condition.patterns.some((pattern) => /[*?!]/.test(pattern))) general.push(position);
+    if (condition.kind !== "host" || condition.patterns.some((pattern) => /[*?!]/.test(pattern)))
+      general.push(position);
     else
       for (const name of new Set(condition.patterns.map((pattern) => pattern.toLowerCase())))
         if (byName.get(name)?.push(position) === undefined) byName.set(name, [position]);
