@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import type { Question } from "../../contract/inventory";
+import type { RunRecord } from "../../contract/recovery";
 import { languageSchema, sentence } from "../../contract/sentence";
 import { spokenBy } from "../core/answer";
 import { createCore } from "../core/core";
@@ -13,6 +14,7 @@ import { findCommand, parseCommandLine, splitWords, type Words } from "./parse";
 import { createAnswerer } from "./questions";
 import { registry } from "./registry";
 import { connectToRunningCore } from "./remote-core";
+import { formatHeadline } from "./run-text";
 
 /** Runs one command line and returns its exit code. Never rejects: an internal failure is exit code 3. */
 export async function runCommand(argv: readonly string[], given: CommandParts): Promise<number> {
@@ -115,9 +117,19 @@ async function openCore(
   core.onEvent((name, payload) => {
     if (name === "question:raised") answer(payload as Question);
   });
-  // The rollback of an interrupted run must not be cut off when this command exits.
-  if (access === "recover") await core.resumed;
+  if (access === "recover") await waitForRollback(output, core);
   return core;
+}
+
+/** The process that takes the journal rolls back what an interrupted run left between two steps. That must be seen, and not be cut off. */
+async function waitForRollback({ parts, tell }: Output, core: ReturnType<typeof createCore>): Promise<void> {
+  let lastLine = "";
+  const stopListening = core.onEvent((name, payload) => {
+    const line = name === "run:changed" ? formatHeadline(tell, payload as RunRecord) : lastLine;
+    if (line !== lastLine) parts.err(line);
+    lastLine = line;
+  });
+  await core.resumed.finally(stopListening);
 }
 
 /** False for any other problem with the path: the core reports that when it opens the directory. */

@@ -170,8 +170,8 @@ function printMembers(context: Context, { assessment }: Polled): void {
     ["consistency", judgeConsistency(assessment)] as const,
   ];
   for (const [aspect, verdict] of verdicts) {
-    const text = [wordVerdict(verdict, hasMessage), ...verdict.details].map(tell).reduce(joined);
-    parts.out(tell(sentence(`cli/status.${aspect}`, { text })));
+    parts.out(tell(sentence(`cli/status.${aspect}`, { text: tell(wordVerdict(verdict, hasMessage)) })));
+    for (const detail of verdict.details) parts.out(`  ${tell(detail)}`);
   }
 }
 

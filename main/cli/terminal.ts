@@ -1,7 +1,7 @@
 import { openSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
-import { ReadStream } from "node:tty";
+import { isatty, ReadStream, WriteStream } from "node:tty";
 import type { Input } from "./context";
 
 /** https://no-color.org and https://force-color.org */
@@ -14,15 +14,34 @@ export function allowsColour(environment: NodeJS.ProcessEnv, isTerminal: boolean
 export function trapSignals(interrupted: () => void): () => void {
   // A dropped SSH session must not end a recovery between two steps.
   const ignore = (): void => undefined;
-  const handlers = Object.entries({ SIGINT: interrupted, SIGTERM: interrupted, SIGHUP: ignore });
+  // SIGTERM counts once: it arrives twice if it is sent to the process group and Electron forwards it too.
+  let isTerminated = false;
+  const terminate = (): void => {
+    if (!isTerminated) interrupted();
+    isTerminated = true;
+  };
+  const handlers = Object.entries({ SIGINT: interrupted, SIGTERM: terminate, SIGHUP: ignore });
   for (const [signal, handler] of handlers) process.on(signal, handler);
   return () => handlers.forEach(([signal, handler]) => process.off(signal, handler));
 }
 
-/** Prompts go to standard error. Electron gives its utility process no standard input, so that one reads the terminal directly. */
-export function openInput(hasStandardInput: boolean): Input {
+/**
+ * Standard error. If that is a terminal, Electron's main process has reopened it close-on-exec (libuv does so for every TTY stream), and the
+ * utility process that runs the command has /dev/null instead. The main process then sets EVENKEEL_STDERR.
+ */
+export function openErrorOutput(): NodeJS.WriteStream {
+  const handle = process.env.EVENKEEL_STDERR === "terminal" && !isatty(2) ? openTerminal("w") : null;
+  return handle === null ? process.stderr : new WriteStream(handle);
+}
+
+/** Prompts go to `errors`. Electron gives its utility process no standard input, so that one reads the terminal directly. */
+export function openInput(hasStandardInput: boolean, errors: NodeJS.WriteStream): Input {
   let opened: NodeJS.ReadStream | null | undefined;
-  const open = (): NodeJS.ReadStream | null => (opened ??= hasStandardInput ? process.stdin : openTerminal());
+  const open = (): NodeJS.ReadStream | null => {
+    if (hasStandardInput) return process.stdin;
+    const handle = opened === undefined ? openTerminal("r") : null;
+    return (opened ??= handle === null ? null : new ReadStream(handle));
+  };
   return {
     get isTerminal() {
       return open()?.isTTY === true;
@@ -33,7 +52,7 @@ export function openInput(hasStandardInput: boolean): Input {
       // Raw mode only for a secret: readline then echoes into an output that discards it.
       const discard = new Writable({ write: (_chunk, _encoding, done) => done() });
       const lines = createInterface({ input, output: discard, terminal: isSecret, signal });
-      process.stderr.write(prompt);
+      errors.write(prompt);
       return new Promise((resolve) => {
         let answer: string | null = null;
         lines.once("line", (line) => {
@@ -46,7 +65,7 @@ export function openInput(hasStandardInput: boolean): Input {
           process.kill(process.pid, "SIGINT");
         });
         lines.once("close", () => {
-          if (isSecret || answer === null || !input.isTTY) process.stderr.write("\n");
+          if (isSecret || answer === null || !input.isTTY) errors.write("\n");
           resolve(answer);
         });
       });
@@ -54,9 +73,10 @@ export function openInput(hasStandardInput: boolean): Input {
   };
 }
 
-function openTerminal(): ReadStream | null {
+function openTerminal(mode: "r" | "w"): number | null {
+  const windowsDevice = mode === "r" ? "\\\\.\\CONIN$" : "\\\\.\\CONOUT$";
   try {
-    return new ReadStream(openSync(process.platform === "win32" ? "\\\\.\\CONIN$" : "/dev/tty", "r"));
+    return openSync(process.platform === "win32" ? windowsDevice : "/dev/tty", mode);
   } catch (error) {
     // There is no controlling terminal, as under cron.
     if (error instanceof Error && "syscall" in error) return null;

@@ -123,5 +123,6 @@ function told(directory: string, folder: string, name: string): Damage {
 }
 
 function describePause(file: string): Code {
+  if (file === "preferences.json") return "store/automatic-switched-off";
   return file === "inventory.json" ? "store/automatic-withdrawn" : "store/automatic-paused";
 }

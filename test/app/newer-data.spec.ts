@@ -1,0 +1,35 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, test } from "@playwright/test";
+import { currentFormat } from "../../main/files/format-version";
+import { electronProgram } from "../setup/electron-runtime.mjs";
+
+for (const command of [[], ["list"]])
+  test(`the app's program, started with [${command.join()}], names newer data and leaves it byte-identical`, async () => {
+    const data = mkdtempSync(join(tmpdir(), "evenkeel-newer-"));
+    const inventory = JSON.stringify({ format: currentFormat + 1, clusters: [] });
+    writeFileSync(join(data, "inventory.json"), inventory);
+    const child = spawn(electronProgram(), ["--no-sandbox", ".", ...command], {
+      env: { ...process.env, EVENKEEL_USER_DATA: data, LANG: "en_US.UTF-8" },
+    });
+    const exited = once(child, "exit");
+    let text = "";
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", (piece) => (text += String(piece)));
+    try {
+      await expect.poll(() => text, { timeout: 60_000 }).toMatch(/inventory\.json was written by a newer version/);
+      // Without a command, the message box stays open until it is dismissed.
+      if (command.length === 0) child.kill();
+      const [exitCode] = await exited;
+      if (command.length > 0) expect(exitCode).toBe(3);
+      expect([readdirSync(data), readFileSync(join(data, "inventory.json"), "utf8")]).toEqual([
+        ["inventory.json"],
+        inventory,
+      ]);
+    } finally {
+      child.kill("SIGKILL");
+      rmSync(data, { recursive: true, force: true });
+    }
+  });
