@@ -1,0 +1,163 @@
+import { describe, expect, it } from "vitest";
+import type { PlanAnswer } from "../../../contract/recovery";
+import { outcome, targetsOf } from "../console";
+import {
+  addCluster,
+  expectReplication,
+  listFindings,
+  recover,
+  waitForFindings,
+  waitForGreen,
+  waitForNoPrimary,
+} from "./postgresql-checks";
+import { installLikeRpm, killServer, type Installed } from "./postgresql-site";
+import { openSite, whyNoSite, type SiteHost } from "./site";
+
+function summarize(answer: PlanAnswer) {
+  if (answer.state === "refused") throw new Error(JSON.stringify(answer.objections));
+  return {
+    risk: answer.plan.risk,
+    warnings: answer.plan.warnings.map(({ code }) => code.replace("postgresql/warning.", "")),
+  };
+}
+
+async function configure({ site, buildSql }: Installed, host: SiteHost, setting: string): Promise<void> {
+  await site.run(host, `${buildSql(`ALTER SYSTEM SET ${setting}`)}; ${buildSql("SELECT pg_reload_conf()")}`);
+}
+
+describe.skipIf(whyNoSite !== null)("PostgreSQL incidents", { timeout: 480_000 }, () => {
+  it("a second failover, after a standby missed the first, fences the real primary", { tags: ["core"] }, async () => {
+    const site = await openSite();
+    const [first, second, third] = site.hosts;
+    const cluster = await installLikeRpm(site, 17, { settings: ["wal_keep_size = 128MB"] });
+    await site.run(first, cluster.buildSql("ALTER ROLE repl SUPERUSER"));
+    await expectReplication(cluster, first);
+    const app = site.openConsole();
+    await addCluster(app, first);
+    await site.run(third, "systemctl stop postgresql-17");
+    await killServer(cluster, first);
+    await waitForNoPrimary(app);
+    await recover(app, "failover", second);
+    await site.run(third, "systemctl start postgresql-17");
+    await expectReplication(cluster, second, []);
+    await killServer(cluster, second);
+
+    // A new instance remembers nothing and must decide from the hosts' files.
+    const restarted = site.openConsole();
+    await restarted.keep(app.cluster(), "again");
+    const lost = await restarted.until((now) => targetsOf(now, "postgresql/failover").length > 0);
+    expect(targetsOf(lost, "postgresql/start-primary")).toEqual([second.name]);
+    const planned = await restarted.plan("postgresql/failover", third.name);
+    expect(summarize(planned)).toEqual({ risk: "R3", warnings: expect.arrayContaining(["missed-timeline"]) });
+    expect(outcome(await restarted.ended(await restarted.approve(planned)))).toBe("done");
+
+    await site.run(second, "systemctl start postgresql-17 || true");
+    await site.waitFor(second, "systemctl is-failed postgresql-17");
+    expect(await site.run(third, cluster.buildSql("SELECT timeline_id FROM pg_control_checkpoint()"))).toMatch(/^3$/m);
+    await recover(restarted, "rewind-to-primary", second);
+    await recover(restarted, "rewind-to-primary", first);
+    await waitForGreen(restarted);
+    await expectReplication(cluster, third);
+  });
+
+  it("synchronous commits complete after a switchover and a failover, under the standbys' own names", async () => {
+    const site = await openSite();
+    const [first, second, third] = site.hosts;
+    const settings = ["synchronous_standby_names = 'ANY 1 (site_1, site_2, site_3)'"];
+    const cluster = await installLikeRpm(site, 17, { settings, connection: "application_name=site_$N" });
+    const listNames = cluster.buildSql(
+      "SELECT string_agg(application_name, ' ' ORDER BY application_name) FROM pg_stat_replication",
+    );
+    const app = site.openConsole();
+    await addCluster(app, first);
+    await recover(app, "switchover", second);
+    await expectReplication(cluster, second);
+    expect(await site.run(second, listNames)).toContain("site_1 site_3");
+    await killServer(cluster, second);
+    await waitForNoPrimary(app);
+    await recover(app, "failover", third);
+    await expectReplication(cluster, third, [first]);
+    await recover(app, "rejoin-as-standby", second);
+    expect(await site.run(third, listNames)).toContain("site_1 site_2");
+  });
+
+  it("a standby that paused for a lower max_connections is passed over", async () => {
+    const site = await openSite();
+    const [first, second, third] = site.hosts;
+    const cluster = await installLikeRpm(site, 17);
+    const app = site.openConsole();
+    await addCluster(app, first);
+    for (const host of [third, first]) {
+      await configure(cluster, host, "max_connections = 120");
+      await site.run(host, "systemctl restart postgresql-17");
+      await site.waitFor(host, cluster.buildSql("SHOW max_connections"), "120");
+    }
+    await waitForFindings(app, "degraded postgresql/ReplayPaused");
+    await killServer(cluster, first);
+    const lost = await app.until((now) => listFindings(now).includes("critical postgresql/NoPrimary"));
+    expect(targetsOf(lost, "postgresql/failover")).toEqual([third.name]);
+    expect(await app.plan("postgresql/failover", second.name)).toMatchObject({
+      objections: [{ code: "postgresql/limit-too-low", facts: { setting: "max_connections", needed: 120 } }],
+    });
+    await recover(app, "failover", third);
+    await expectReplication(cluster, third, []);
+  });
+
+  it("a switchover finishes with a delayed standby, and names the unlogged tables", async () => {
+    const site = await openSite();
+    const [first, second, third] = site.hosts;
+    const cluster = await installLikeRpm(site, 17);
+    await configure(cluster, second, "recovery_min_apply_delay = '1h'");
+    await site.run(first, cluster.buildSql("CREATE UNLOGGED TABLE cache (n int)"));
+    const app = site.openConsole();
+    await addCluster(app, first);
+    const planned = await app.plan("postgresql/switchover", third.name);
+    expect(summarize(planned).warnings).toEqual(expect.arrayContaining(["delayed-follower", "unlogged-tables"]));
+    expect(outcome(await app.ended(await app.approve(planned)))).toBe("done");
+    await expectReplication(cluster, third, [first]);
+    expect(await site.run(second, cluster.buildSql("SHOW recovery_min_apply_delay"))).toContain("1h");
+    expect(targetsOf(await app.read(), "postgresql/rebuild-from-primary")).toEqual([]);
+  });
+
+  it("a primary that returns after a power cut is fenced and keeps its data", { tags: ["core"] }, async () => {
+    const site = await openSite();
+    const [first, second, third] = site.hosts;
+    // With the timeout off, the receivers stay `streaming` and only the age of their last message shows the loss.
+    const cluster = await installLikeRpm(site, 17, {
+      settings: ["wal_receiver_timeout = 0", "wal_receiver_status_interval = 0"],
+    });
+    const app = site.openConsole();
+    await addCluster(app, first);
+    await site.run(first, "sync");
+    await site.lab.faults.switchOff(first.name);
+    await app.until((now) => targetsOf(now, "postgresql/failover-on-attestation").includes(second.name));
+    await recover(app, "failover-on-attestation", second);
+    await site.lab.faults.switchOn(first.name);
+    await site.waitFor(first, cluster.buildSql("INSERT INTO t VALUES (-1)"));
+    const split = await app.until((now) => listFindings(now).includes("critical postgresql/TwoPrimaries"));
+    expect(targetsOf(split, "postgresql/fence-primary")[0]).toBe(first.name);
+    expect((await recover(app, "fence-primary", first)).risk).toBe("R2");
+    await site.run(first, "systemctl start postgresql-17 || true");
+    await site.waitFor(first, "systemctl is-failed postgresql-17");
+    await expectReplication(cluster, second, [third]);
+    await site.run(first, `rm ${cluster.dataDirectory}/recovery.conf; systemctl start postgresql-17`);
+    await site.waitFor(first, cluster.buildSql("SELECT n FROM t WHERE n < 0"), "-1");
+  });
+
+  it("a standby that is cut off silently, and one that is not monitored, are findings", async () => {
+    const site = await openSite();
+    const [first, second, third] = site.hosts;
+    const cluster = await installLikeRpm(site, 17);
+    const app = site.openConsole();
+    await addCluster(app, first);
+    await site.lab.faults.cutPort(second.name, 5432);
+    await expectReplication(cluster, first, [third]);
+    await waitForFindings(app, "degraded postgresql/StandbySilent");
+    await site.lab.faults.healPorts(second.name);
+
+    const partial = site.openConsole();
+    const { nodes, members } = app.cluster();
+    await partial.keep({ ...app.cluster(), nodes: nodes.slice(0, 2), members: members.slice(0, 2) }, "partial");
+    await waitForFindings(partial, "watch discover/MemberNotMonitored");
+  });
+});

@@ -1,0 +1,281 @@
+import { describe, expect, it } from "vitest";
+import { say } from "../../../contract/say";
+import { catalogues } from "../../../main/core/catalogue";
+import {
+  addCluster,
+  expectNoTrace,
+  expectReplication,
+  recover,
+  waitForFindings,
+  waitForGreen,
+  waitForNoPrimary,
+} from "./postgresql-checks";
+import {
+  buildUnit,
+  installDebian,
+  installInDocker,
+  installLikeRpm,
+  installStreaming,
+  killServer,
+  superuserPassword,
+} from "./postgresql-site";
+import { openSite, whyNoSite } from "./site";
+
+/** A part of the replication password that no quoting changes. */
+const passwordStem = "k33l";
+
+describe.skipIf(whyNoSite !== null)("PostgreSQL installations", { timeout: 480_000 }, () => {
+  it("01: RPM layout, peer authentication, a password in primary_conninfo", async () => {
+    const site = await openSite();
+    const [first, second] = site.hosts;
+    const cluster = await installLikeRpm(site, 17, { hasInlinePassword: true });
+    const app = site.openConsole();
+    await addCluster(app, second);
+    await killServer(cluster, first);
+    await waitForNoPrimary(app);
+    await recover(app, "failover", second);
+    await recover(app, "rejoin-as-standby", first);
+    await recover(app, "switchover", first);
+    await waitForGreen(app);
+    await expectReplication(cluster, first);
+    await expectNoTrace(site, app, passwordStem);
+  });
+
+  it("02: Docker with a published port, through a sudo account", async () => {
+    const site = await openSite();
+    const [first, second, third] = site.hosts;
+    const cluster = await installInDocker(site, 15432);
+    const app = site.openConsole({ account: "admin" });
+    await addCluster(app, first);
+    await site.run(first, "docker kill pg");
+    await waitForNoPrimary(app);
+    await recover(app, "failover", second);
+    await recover(app, "rejoin-as-standby", first);
+    await recover(app, "switchover", third);
+    await site.run(third, "docker kill pg");
+    await waitForNoPrimary(app);
+    await recover(app, "failover", first);
+    await recover(app, "rewind-to-primary", third);
+    await site.run(second, "docker stop pg");
+    await waitForFindings(app, "degraded postgresql/ServerStopped", "watch postgresql/SlotInactive");
+    await recover(app, "rebuild-from-primary", second);
+    await waitForGreen(app);
+    await expectReplication(cluster, first);
+    const policies = await site.runOnAll("docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' pg");
+    expect(policies.map((text) => text.trim())).toEqual(Array(3).fill("unless-stopped"));
+    await expectNoTrace(site, app, superuserPassword);
+  });
+
+  it("07: version 18 started by pg_ctl, cascaded, with the login postgres", async () => {
+    const site = await openSite();
+    const [, second, third] = site.hosts;
+    const [bin, dataDirectory] = ["/opt/builds/postgresql-18/bin", "/usr/local/pgsql/data"];
+    await site.addLogin("postgres");
+    const start = `runuser -u postgres -- ${bin}/pg_ctl -s -D ${dataDirectory} -l ${dataDirectory}/logfile start`;
+    const cluster = await installStreaming(site, { bin, dataDirectory, start, isCascaded: true, initdb: "-A trust" });
+    const app = site.openConsole({ account: "postgres" });
+    await addCluster(app, third);
+    await recover(app, "switchover", second);
+    await killServer(cluster, second);
+    await waitForNoPrimary(app);
+    await recover(app, "start-primary", second);
+    await waitForGreen(app);
+    await expectReplication(cluster, second);
+  });
+
+  it("08: version 11 is healthy with recovery.conf, is started again, and is refused a failover", async () => {
+    const site = await openSite();
+    const [first, second] = site.hosts;
+    const cluster = await installLikeRpm(site, 11);
+    const app = site.openConsole();
+    await addCluster(app, second);
+    await killServer(cluster, first);
+    await waitForNoPrimary(app);
+    expect(await app.plan("postgresql/failover", second.name)).toMatchObject({
+      state: "refused",
+      objections: [{ code: "discover/version-not-recovered", facts: { version: "11", oldest: "12" } }],
+    });
+    await recover(app, "start-primary", first);
+    await recover(app, "restart-server", second);
+    await waitForGreen(app);
+    await expectReplication(cluster, first);
+  });
+
+  it("10: the socket asks for a password too", async () => {
+    const site = await openSite();
+    const [first, second, third] = site.hosts;
+    const cluster = await installLikeRpm(site, 17, { initdb: "-A scram-sha-256 --pwfile /tmp/password" });
+    const app = site.openConsole({ password: superuserPassword });
+    await addCluster(app, first);
+    await recover(app, "switchover", second);
+    await killServer(cluster, second);
+    await waitForNoPrimary(app);
+    await recover(app, "failover", third);
+    await recover(app, "rejoin-as-standby", second);
+    await waitForGreen(app);
+    await expectReplication(cluster, third);
+  });
+
+  it("11: two clusters on each host, one in a unit named pg-orders that always restarts", async () => {
+    const site = await openSite();
+    const [first, second] = site.hosts;
+    await installLikeRpm(site, 17);
+    const [bin, dataDirectory] = ["/usr/pgsql-17/bin", "/data/orders"];
+    await site.runOnAll(buildUnit("pg-orders", bin, dataDirectory, ["Restart=always", "RestartSec=1"]));
+    const layout = { bin, dataDirectory, start: "systemctl start pg-orders", port: 5433, settings: ["port = 5433"] };
+    const orders = await installStreaming(site, layout);
+    const app = site.openConsole();
+    const { clusters } = await app.discover(first.name);
+    expect(clusters.map(({ members }) => members.length)).toEqual([3, 3]);
+    await app.keep(
+      clusters.find(({ members }) => members[0]?.settings["port"] === 5433)!,
+      "orders",
+    );
+    await waitForGreen(app);
+    await recover(app, "switchover", second);
+    await waitForGreen(app);
+    await expectReplication(orders, second);
+    const mainPid = `[ "$(systemctl show -p MainPID --value pg-orders)" = "$(head -1 ${dataDirectory}/postmaster.pid)" ]`;
+    await site.runOnAll(mainPid);
+  });
+
+  it("16a: stock Debian through an account with full sudo, with no sudo call in a poll", async () => {
+    const site = await openSite();
+    const [first, second] = site.hosts;
+    const cluster = await installDebian(site);
+    const app = site.openConsole({ account: "admin" });
+    await addCluster(app, first);
+    const listSessions = (): Promise<string> =>
+      site.run(first, "pgrep -x sudo; pgrep -f '^postgres: .* postgres postgres .local'");
+    const before = await listSessions();
+    for (let poll = 0; poll < 3; poll += 1) await app.read();
+    expect(await listSessions()).toBe(before);
+    await killServer(cluster, first);
+    await waitForNoPrimary(app);
+    await recover(app, "failover", second);
+    const planned = await app.plan("postgresql/rewind-to-primary", first.name);
+    const objections = planned.state === "refused" ? planned.objections : [];
+    const grant = objections.find(({ code }) => code === "postgresql/rewind-cannot-log-in")?.facts["grant"];
+    await site.run(second, cluster.buildSql(String(grant)));
+    await recover(app, "rewind-to-primary", first);
+    await waitForGreen(app);
+    await expectReplication(cluster, second);
+    await expectNoTrace(site, app, passwordStem);
+  });
+
+  it("16a: an account without sudo gets a GRANT statement and a sudoers line, and both work", async () => {
+    const site = await openSite();
+    const [first, second] = site.hosts;
+    const cluster = await installLikeRpm(site, 17);
+    await site.addLogin("ops");
+    const { clusters, problems } = await site.openConsole({ account: "ops" }).discover(first.name);
+    expect(clusters).toEqual([]);
+    expect(problems).toContainEqual(expect.objectContaining({ code: "postgresql/rights-missing" }));
+    const advice = problems.find(({ code }) => code === "postgresql/rights-missing")!;
+    expect(say(catalogues.en, "en", advice)).toContain("ops ALL=(postgres) NOPASSWD: ALL");
+
+    await site.run(first, cluster.buildSql(String(advice.facts["grant"])));
+    await expectReplication(cluster, first);
+    const monitoring = site.openConsole({ account: "ops" });
+    await addCluster(monitoring, first);
+    expect(await monitoring.plan("postgresql/switchover", second.name)).toMatchObject({ state: "refused" });
+
+    await site.addLogin("ops", String(advice.facts["sudoers"]).replace(/^ops /, ""));
+    const app = site.openConsole({ account: "ops" });
+    await addCluster(app, first);
+    expect(JSON.stringify(await app.plan("postgresql/switchover", second.name))).toMatch(
+      /"refused".*ops ALL=\(root\) NOPASSWD: \S*systemctl stop postgresql-17/,
+    );
+  });
+
+  it("16b: hidepid=2 and an account with full sudo", async () => {
+    const site = await openSite();
+    const [first, second] = site.hosts;
+    const cluster = await installLikeRpm(site, 17);
+    await site.runOnAll("mount -o remount,hidepid=2 /proc");
+    const app = site.openConsole({ account: "admin" });
+    await addCluster(app, first);
+    await killServer(cluster, first);
+    await waitForNoPrimary(app);
+    await recover(app, "failover", second);
+    await recover(app, "rejoin-as-standby", first);
+    await waitForGreen(app);
+    await expectReplication(cluster, second);
+  });
+
+  it("18: a Chinese locale for logins and for the server's messages", async () => {
+    const site = await openSite();
+    const [first, second] = site.hosts;
+    const [bin, dataDirectory] = ["/usr/lib/postgresql/15/bin", "/var/lib/pgsql/data"];
+    await site.runOnAll(`echo LANG=zh_CN.UTF-8 | tee /etc/default/locale >>/etc/environment
+${buildUnit("postgresql-15", bin, dataDirectory, ["Environment=LANG=zh_CN.UTF-8"])}`);
+    const initdb = "--locale=zh_CN.UTF-8 --auth-local=peer --auth-host=md5";
+    const cluster = await installStreaming(site, {
+      bin,
+      dataDirectory,
+      start: "systemctl start postgresql-15",
+      initdb,
+    });
+    const app = site.openConsole();
+    await addCluster(app, first);
+    await killServer(cluster, first);
+    await waitForNoPrimary(app);
+    await recover(app, "failover", second);
+    await recover(app, "rebuild-from-primary", first);
+    await waitForGreen(app);
+    await expectReplication(cluster, second);
+  });
+
+  it("22: version 12, where a new primary_conninfo needs a restart", async () => {
+    const site = await openSite();
+    const [first, second, third] = site.hosts;
+    const cluster = await installLikeRpm(site, 12, { hasInlinePassword: true });
+    await site.run(first, cluster.buildSql("ALTER ROLE repl SUPERUSER"));
+    const app = site.openConsole();
+    await addCluster(app, first);
+    await recover(app, "switchover", second);
+    await expectReplication(cluster, second);
+    await killServer(cluster, second);
+    await waitForNoPrimary(app);
+    await recover(app, "failover", third);
+    await recover(app, "rewind-to-primary", second);
+    await waitForGreen(app);
+    await expectReplication(cluster, third);
+  });
+
+  it("23: pg_ctl with the port on the command line and a relative data directory", async () => {
+    const site = await openSite();
+    const [first, second] = site.hosts;
+    const [bin, dataDirectory] = ["/opt/builds/postgresql-17/bin", "/data/pg"];
+    const start = `cd /data; runuser -u postgres -- ${bin}/pg_ctl -s -D pg -l /tmp/pg.log -o '-p 5433 -c work_mem=7MB' start`;
+    const cluster = await installStreaming(site, { bin, dataDirectory, start, port: 5433 });
+    const app = site.openConsole();
+    await addCluster(app, first);
+    await killServer(cluster, first);
+    await waitForNoPrimary(app);
+    await recover(app, "start-primary", first);
+    await killServer(cluster, first);
+    await waitForNoPrimary(app);
+    await recover(app, "failover", second);
+    await recover(app, "rebuild-from-primary", first);
+    await waitForGreen(app);
+    expect(await site.run(first, cluster.buildSql("SHOW work_mem"))).toContain("7MB");
+    await expectReplication(cluster, second);
+  });
+
+  it("a single server is healthy and is started again", async () => {
+    const site = await openSite();
+    const [host] = site.hosts;
+    await site.run(
+      host,
+      "rm -rf /etc/postgresql/15 /var/lib/postgresql/15; pg_createcluster 15 main -- -N; systemctl start postgresql@15-main",
+    );
+    const app = site.openConsole({ account: "admin" });
+    await app.findAndKeep(host.name, "postgresql");
+    await waitForGreen(app);
+    await site.run(host, "kill -KILL $(head -1 /var/lib/postgresql/15/main/postmaster.pid)");
+    await waitForNoPrimary(app);
+    await recover(app, "start-primary", host);
+    await waitForGreen(app);
+  });
+});
