@@ -6,6 +6,9 @@ import type { Catalogue, Fact, Language, Sentence } from "./sentence";
 /** A code among the facts may be said by words that take facts themselves; a code among those is not looked for. */
 const deepest = 1;
 
+/** Parameters that only select special advice. A message without one, such as a stored one, has the general text. */
+const optionalSelectors = ["topology", "cause"];
+
 /** A slot of a template: the fact's name, then the words it chooses in ICU's form, or the name of a format. */
 const slot = /\{\{\s*([A-Za-z0-9]+)\s*(?:,\s*(?:((?:plural|select)\s*,(?:[^{}]|\{[^{}]*\})+)|([A-Za-z]+)\s*))?\}\}/g;
 
@@ -35,8 +38,8 @@ function filled(
   const fill = (template: string, depth: number): string =>
     template.replace(slot, (_slot, name: string, choice: string | undefined, format: string | undefined) => {
       const fact = Object.hasOwn(facts, name) ? facts[name] : undefined;
-      // A message stored before its text gained a choice lacks that parameter, and reads as it did then.
-      if (fact === undefined && choice?.startsWith("select") === true) return chosen(language, choice, "other");
+      if (fact === undefined && choice !== undefined && optionalSelectors.includes(name))
+        return chosen(language, choice, "other");
       if (fact === undefined || depth > deepest) return missing(name);
       if (choice !== undefined) return chosen(language, choice, fact);
       const words = typeof fact === "string" ? wordsOf(catalogue, fact === "" ? "assess/none" : fact) : undefined;
