@@ -19,8 +19,17 @@ const slot = /\{\{\s*([A-Za-z0-9]+)\s*(?:,\s*(?:((?:plural|select)\s*,(?:[^{}]|\
  * nobody, is said as "none", and one that is missing as "(not told)". A code without a template is shown as it is: wrong, but never silent.
  */
 export function say(catalogue: Catalogue, language: Language, sentence: Sentence): string {
-  return filled(catalogue, language, sentence, () => wordsOf(catalogue, "assess/not-told") ?? "…");
+  return filled(catalogue, language, simplify(catalogue, sentence), () => wordsOf(catalogue, "assess/not-told") ?? "…");
 }
+
+/** The SSH client's own words for a closed port mean nothing to a reader. Stored messages carry them too, so they are replaced here. */
+function simplify(catalogue: Catalogue, sentence: Sentence): Sentence {
+  const { code, facts } = sentence;
+  const isClosedPort = code === "ssh/dial-refused" && /Connection refused$/i.test(String(facts["problem"]));
+  return isClosedPort && Object.hasOwn(catalogue, closedPort) ? { code: closedPort, facts } : sentence;
+}
+
+const closedPort = "report/port-closed";
 
 /** The slots of a sentence that none of its facts fills; for tests. */
 export function unfilled(catalogue: Catalogue, sentence: Sentence): readonly string[] {

@@ -54,3 +54,11 @@ it("shows by its number what cannot be seen or turns the direction of other char
   const seen = "Größe 数据库 دیتابیس ⚠️ €\t\n\u00a0'\"<&>";
   expect(visible(seen)).toBe(seen);
 });
+
+it("words a closed port plainly, and keeps the SSH client's words for any other refusal", () => {
+  const words = { "ssh/dial-refused": "{{target}}: {{problem}}", "report/port-closed": "{{target}} is closed" };
+  const refused = (problem: string) =>
+    say(words, "en", { code: "ssh/dial-refused", facts: { target: "127.0.0.1:5432", problem } });
+  expect(refused("(SSH) Channel open failure: Connection refused")).toBe("127.0.0.1:5432 is closed");
+  expect(refused("administratively prohibited")).toBe("127.0.0.1:5432: administratively prohibited");
+});
