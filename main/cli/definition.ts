@@ -38,6 +38,7 @@ export const optionDefinitions = {
   since: { value: "period" },
   schema: { value: "version", choices: ["1", "2"] },
   anonymous: {},
+  evidence: {},
   head: { value: "digest" },
   as: { value: "format", choices: importFormatSchema.options },
   accept: {},

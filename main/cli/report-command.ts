@@ -27,7 +27,7 @@ async function refreshAll(context: Context): Promise<null> {
 export const reportCommand: CoreCommand = {
   name: "report",
   arguments: "[cluster]",
-  options: ["format", "out", "since", "anonymous", "schema"],
+  options: ["format", "out", "since", "anonymous", "evidence", "schema"],
   examples: ["report orders --since 1w --out orders.pdf", "report --format json --out -"],
   access: "read",
   run: async (context, [name], options) => {
@@ -49,7 +49,9 @@ export const reportCommand: CoreCommand = {
     files.savePath = scratch === null ? path : join(scratch, "report");
     try {
       const isAnonymous = options.anonymous === true;
-      await ask(context, "report:export", { clusterId, format, language, periodMs, isAnonymous, schemaVersion });
+      const hasEvidence = options.evidence === true;
+      const wanted = { clusterId, format, language, periodMs, isAnonymous, hasEvidence, schemaVersion } as const;
+      await ask(context, "report:export", wanted);
       if (scratch !== null) parts.write?.(readFileSync(files.savePath));
       else {
         context.data({ path, format });
