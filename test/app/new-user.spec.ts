@@ -1,0 +1,123 @@
+// A first-time user's whole job in the real window, on PostgreSQL installed the usual ways.
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, test, type Page } from "@playwright/test";
+import { recover } from "../demo/walk";
+import { installDebian, installInDocker, killServer, type Installed } from "../live/installations/postgresql-site";
+import { startSite, whyNoSite, type Site } from "../live/installations/site";
+import { accessibilityProblems } from "./accessibility";
+import { launchApp, picture } from "./launch";
+
+const patient = { timeout: 120_000 };
+const sudoPassword = "correct horse";
+
+const setups = [
+  {
+    name: "debian",
+    title: "stock Debian PostgreSQL with an account whose sudo asks for a password",
+    install: installDebian,
+    kill: (cluster: Installed) => killServer(cluster, cluster.site.hosts[0]),
+  },
+  {
+    name: "docker",
+    title: "PostgreSQL in Docker containers",
+    install: (site: Site) => installInDocker(site),
+    kill: ({ site }: Installed) => site.run(site.hosts[0], "docker kill pg"),
+  },
+];
+
+for (const { name, title, install, kill } of setups)
+  test(`${title}: add, kill the primary, fail over, rejoin, export`, async () => {
+    test.skip(whyNoSite !== null, whyNoSite ?? "");
+    test.setTimeout(600_000);
+    const site = await startSite();
+    const directory = mkdtempSync(join(tmpdir(), "evenkeel-new-user-"));
+    try {
+      const [first, second] = site.hosts;
+      const cluster = await install(site);
+      await site.addLogin("ops", "ALL=(ALL) ALL");
+      await site.runOnAll(`echo 'ops:${sudoPassword}' | chpasswd`);
+      const { app, page } = await launchApp(directory, site.writeSshConfig("nobody"));
+      const capture = (step: string): Promise<void> => picture(page, `new-user-${name}-${step}`);
+      try {
+        await answerSudoPrompts(page);
+        await addCluster(page, second.name, capture);
+        await checkPreflight(page, capture);
+
+        await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
+        await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, patient);
+        await capture("4-healthy");
+        await kill(cluster);
+        await expect(page.getByRole("heading", { name: /^No server accepts writes/ })).toBeVisible(patient);
+        await capture("5-critical");
+        await recover(page, `Fail over to ${second.name}`, () => capture("6-failover"));
+        const rejoin = `Bring ${first.name} back as a standby`;
+        await page.getByRole("button", { name: `${rejoin}…` }).click();
+        await expect(page.getByText("Checked before it starts")).toBeVisible(patient);
+        await page.getByLabel("Confirmation").pressSequentially("demo");
+        await capture("7-rejoin");
+        await page.getByRole("button", { name: rejoin, exact: true }).click();
+        await expect(page.getByText("Checked before it starts")).toBeHidden(patient);
+        await site.run(second, cluster.buildSql("INSERT INTO t VALUES (4711)"));
+        await site.waitFor(first, cluster.buildSql("SELECT n FROM t"), "4711");
+        await expect(page.getByRole("region", { name: "done and verified" }).first()).toBeVisible(patient);
+        await page.getByRole("tab", { name: "Health" }).click();
+        await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, patient);
+        await capture("8-recovered");
+
+        const path = join(directory, "report.html");
+        await app.evaluate(({ dialog }, filePath) => {
+          dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
+        }, path);
+        await page.getByRole("button", { name: "Report" }).click();
+        await page.getByRole("menuitem", { name: "Export HTML" }).click();
+        await expect(page.getByText(`Written: ${path}`)).toBeVisible(patient);
+        const report = readFileSync(path, "utf8");
+        for (const text of ["Fail over", "Rejoin as standby"]) expect(report).toContain(text);
+        for (const secret of [sudoPassword, "k33l", "sup3r"]) expect(report).not.toContain(secret);
+      } finally {
+        await capture("last");
+        await app.close();
+      }
+    } finally {
+      await site.close();
+      rmSync(directory, { recursive: true, force: true });
+    }
+  });
+
+async function answerSudoPrompts(page: Page): Promise<void> {
+  const prompt = page.getByRole("dialog", { name: /sudo/ });
+  await page.addLocatorHandler(
+    prompt,
+    async () => {
+      await prompt.locator("input[type=password]").fill(sudoPassword);
+      await page.keyboard.press("Enter");
+    },
+    { noWaitAfter: true },
+  );
+}
+
+async function addCluster(page: Page, host: string, capture: (step: string) => Promise<void>): Promise<void> {
+  await page.getByRole("button", { name: "Add a cluster" }).click();
+  await page.getByLabel("One host of the cluster").fill(host);
+  await page.getByLabel("User (optional)").fill("ops");
+  await page.keyboard.press("Enter");
+  await expect(page.getByText(/^Found: PostgreSQL.* with \w+, \w+, \w+$/)).toBeVisible(patient);
+  await page.getByLabel("Name", { exact: true }).fill("demo");
+  await capture("1-found");
+  await page.getByRole("button", { name: /^(?:Keep|Add)$/ }).click();
+}
+
+async function checkPreflight(page: Page, capture: (step: string) => Promise<void>): Promise<void> {
+  await expect(page.getByText(/^Recoveries of demo: /)).toBeVisible(patient);
+  await capture("2-added");
+  await page.getByRole("button", { name: "Preflight check" }).click();
+  const dialog = page.getByRole("dialog", { name: "Preflight check" });
+  await expect(dialog.getByRole("listitem").first()).toBeVisible(patient);
+  await capture("3-preflight");
+  for (const name of ["Fail over", "Rejoin as standby"])
+    await expect(dialog.getByRole("listitem", { name, exact: true })).toContainText("Would work");
+  expect(await accessibilityProblems(page)).toEqual([]);
+  await dialog.getByRole("button", { name: "Close" }).click();
+}
