@@ -60,6 +60,7 @@ describe("data of a newer version", () => {
       rename: ["orders", "shop"],
       list: ["--damage-seen"],
       watch: [],
+      alerts: [],
       preferences: ["read-only=on"],
       recover: ["orders", "restart-server", "keel-3", "--yes"],
       runs: ["acknowledge", "1"],
