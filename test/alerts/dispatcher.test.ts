@@ -21,7 +21,7 @@ function openWorld(given, clusters = [makeCluster("db")]) {
     createDispatcher({
       stored: {
         read: () => alertStateSchema.parse(JSON.parse(stored)),
-        write: async (state) => void (stored = JSON.stringify(state)),
+        write: (state) => Promise.resolve(void (stored = JSON.stringify(state))),
       },
       readChannels: () => channels,
       readClusters: () => clusters,
@@ -29,7 +29,7 @@ function openWorld(given, clusters = [makeCluster("db")]) {
       nowMs: () => world.nowMs,
       hostName: "watcher",
       environment: {},
-      readStored: async () => null,
+      readStored: () => Promise.resolve(null),
       claimSending: () => true,
       statusChanged: () => undefined,
       storeFailed: (error) => expect.unreachable(String(error)),

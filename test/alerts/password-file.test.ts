@@ -11,7 +11,7 @@ async function ask(text, question, mode = 0o600) {
   writeFileSync(path, text, { mode });
   const problems = [];
   const prompter = answerFromPasswordFile(
-    { ask: async () => ({ kind: "refuse" }) },
+    { ask: () => Promise.resolve({ kind: "refuse" }) },
     { EVENKEEL_PASSWORD_FILE: path },
     () => ["orders"],
     ({ code }) => problems.push(code),

@@ -64,7 +64,7 @@ describe("a failover after pg-3 missed the one from pg-1 to pg-2", () => {
   const timelines = { "pg-1": 1, "pg-2": 2, "pg-3": 1 };
   const members = Object.entries(timelines).reduce(
     (all, [name, walTimeline]) => change(all, name, { walTimeline }),
-    bothDown as Members,
+    bothDown,
   );
 
   it("takes the server with the latest timeline for the last primary", () => {
@@ -97,7 +97,7 @@ it("takes an unreachable server that the standbys follow for the last primary, n
   const stopped = cutOff.map((one) =>
     one.site.member === "p3" ? { ...one, readings: find(killed, "pg-1").readings } : one,
   );
-  const members = ["p2", "p3"].reduce((all, name) => change(all, name, { walTimeline: 1 }), stopped as Members);
+  const members = ["p2", "p3"].reduce((all, name) => change(all, name, { walTimeline: 1 }), stopped);
   expect(lostPrimary(snapshotServers(members))?.member).toBe("p1");
   expect(lostPrimary(snapshotServers(change(members, "p3", { walTimeline: 2 })))?.member).toBe("p3");
 });

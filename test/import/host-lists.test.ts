@@ -18,7 +18,7 @@ async function read(files, { path = Object.keys(files)[0], columns = [] } = {}) 
   }
   const own = {
     path: relative(".", join(directory, "config")),
-    read: async () => ({ hosts: [{ alias: "a" }], refused: [] }),
+    read: () => Promise.resolve({ hosts: [{ alias: "a" }], refused: [] }),
   };
   const { format, encoding, found } = await readHosts(join(directory, path), null, own, columns);
   const hosts = found.hosts.map(
