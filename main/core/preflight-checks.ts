@@ -110,7 +110,11 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
     kill: (names, liveness) =>
       simulate(names, (member) => {
         const probes: Probes = engine.probes(member.site);
-        const reason = sentence("ssh/dial-refused", { node: member.site.node, problem: "Connection refused" });
+        const reason = sentence("ssh/dial-refused", {
+          node: member.site.node,
+          target: member.site.member,
+          problem: "Connection refused",
+        });
         return mapReadings(member, (name, reading) => {
           // A host that hides its processes would hide their absence too, so a liveness without a value stays as it is.
           if (name === "liveness" && reading.kind === "value")
