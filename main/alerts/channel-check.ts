@@ -29,6 +29,8 @@ export function checkSecretValue({ kind }: Channel, field: SecretField, value: s
   if (field === "key" || value === "") return null;
   const schemes = field === "url" && kind === "email" ? ["smtp", "smtps"] : ["http", "https"];
   const url = URL.canParse(value) ? new URL(value) : null;
+  if (url !== null && /%(?![\da-f]{2})/i.test(url.username + url.password))
+    return sentence("alerts/url-not-encoded", { field });
   if (url !== null && url.hostname !== "" && schemes.includes(url.protocol.slice(0, -1))) return null;
   return sentence("alerts/url-invalid", { field, schemes: schemes.map((scheme) => `${scheme}://`).join(", ") });
 }

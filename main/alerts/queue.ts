@@ -46,7 +46,8 @@ export function recordDelivery(
   const rested = { ...queue, notBefore: nowMs + minIntervalMs };
   if (delivery.outcome === "delivered") {
     const events = queue.events.slice(count);
-    return { ...rested, events, retriedCount: 0, failedAttempts: 0, failure: null, lastDeliveredAt: nowMs };
+    const failure = delivery.warning === undefined ? null : { at: nowMs, reason: delivery.warning };
+    return { ...rested, events, retriedCount: 0, failedAttempts: 0, failure, lastDeliveredAt: nowMs };
   }
   const failure = { at: nowMs, reason: delivery.reason };
   const isExpired = batch.every(({ at }) => nowMs - at > maxAgeMs);

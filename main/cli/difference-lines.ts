@@ -51,7 +51,7 @@ function placed({ file, line, what }: ImportProblem, tell: Tell): string {
 
 function shownLogin({ host, user, port, identityFile, jump }: Login): string {
   return [
-    `${user === undefined ? "" : `${user}@`}${host}${port === undefined ? "" : `:${port}`}`,
+    `${user === undefined ? "" : `${user}@`}${port === undefined ? host : `${host.includes(":") ? `[${host}]` : host}:${port}`}`,
     ...(identityFile === undefined ? [] : [`-i ${identityFile}`]),
     ...(jump === undefined ? [] : [`-J ${jump}`]),
   ].join(" ");

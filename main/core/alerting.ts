@@ -126,7 +126,7 @@ export function startAlerting(deps: AlertingDeps): Alerting {
       },
       "alerts:test": async ({ name }) => {
         const delivery = await dispatcher.sendTest(findChannel(name));
-        return { problem: delivery.outcome === "delivered" ? null : delivery.reason };
+        return { problem: delivery.outcome === "delivered" ? (delivery.warning ?? null) : delivery.reason };
       },
     },
     notePoll: (assessment) => {

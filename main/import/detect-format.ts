@@ -4,7 +4,7 @@ import type { ImportFormat } from "../../contract/hosts";
 import { parseAddress } from "./address";
 import { detectSeparator } from "./csv-hosts";
 import { splitNodeSets } from "./node-set";
-import { listLines } from "./plain-lists";
+import { listLines, psshLine } from "./plain-lists";
 
 const sampleBytes = 64 << 10;
 const sampleLineCount = 200;
@@ -32,6 +32,7 @@ export function detectFormat(path: string, text: string): Exclude<ImportFormat, 
   if (lines.length === 0 || lines.some((line) => line.includes("="))) return "ansible-ini";
   if (lines.filter(isEtcHostsLine).length > lines.length / 2) return "etc-hosts";
   if (isClushGroups(lines)) return "clush-groups";
+  if (lines.some((line) => psshLine.test(line))) return "host-list";
   if (lines.some((line) => line.includes(separator)) && lines.some(mixesColumns)) return "csv";
   // Ansible reads a plain list of names too, and adds the variables from the folders next to it.
   return lines.some((line) => /[@,;，；]|\[\d+-\d/.test(line)) ? "host-list" : "ansible-ini";

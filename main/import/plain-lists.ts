@@ -41,10 +41,16 @@ function createExpander(): (sets: readonly string[], at: Position) => readonly R
     });
 }
 
+/** pssh's older form, `host:port user`. Without the port, two words are two hosts. */
+export const psshLine = /^([^\s@,;]+:\d+)\s+([A-Za-z_][\w-]*)$/;
+
 /** `ops@db01:2222` or `db[01-03],web1`, one or more a line. An entry that is repeated exactly counts once. */
 export function readHostList(text: string, file: string): FoundHosts {
   const expand = createExpander();
-  const rows = listLines(text).flatMap((line) => expand(splitNodeSets(line.text), { file, line: line.number }));
+  const rows = listLines(text).flatMap((line) => {
+    const [, address, user] = psshLine.exec(line.text) ?? [];
+    return expand(user === undefined ? splitNodeSets(line.text) : [`${user}@${address}`], { file, line: line.number });
+  });
   return collectHosts([...new Map(rows.map((row) => [JSON.stringify("host" in row ? row.host : row), row])).values()]);
 }
 

@@ -52,6 +52,13 @@ export function readTable(
   );
   const found = collectHosts(hostRows.map((row) => readRow(row, meanings, headings, file)));
   const unreadable = [...brokenRows, ...found.unreadable];
+  // A name alone is a valid host, but among rows with addresses it is often the title of a section.
+  const [nameAt, addressAt] = [meanings.indexOf("name"), meanings.indexOf("address")];
+  const isNameAlone = ({ cells }: Row): boolean =>
+    cells.every((cell, index) => (cell.trim() !== "") === (index === nameAt));
+  if (addressAt >= 0 && !hostRows.every(isNameAlone))
+    for (const { cells, line: rowLine } of hostRows.filter(isNameAlone))
+      notTaken.push(problem({ file, line: rowLine }, "import/row-name-only", { name: cells[nameAt] ?? "" }));
   return { ...found, columns, notTaken, unreadable, isPartial: found.isPartial || brokenRows.length > 0 };
 }
 
@@ -91,7 +98,7 @@ export type ReadRow = { readonly at: Position; readonly name: string } & (
   | { readonly problem: ImportProblem }
 );
 
-const totalRow = /^(?:(?:grand |sub)?totals?|sum|count|合计|总计|小计|总数|共计?)(?:[\s:\d].*)?$/i;
+const totalRow = /^(?:(?:grand |sub)?totals?|sum|count)(?:[\s:]|$)|^(?:合计|总计|小计|总数|共计?)(?:[\s:\d]|$)/i;
 
 function readRow(row: Row, meanings: readonly ColumnMeaning[], headings: readonly string[], file: string): ReadRow {
   const at = { file, line: row.line };
@@ -143,7 +150,9 @@ function readRow(row: Row, meanings: readonly ColumnMeaning[], headings: readonl
 export function hidePassword(address: string): string {
   const at = address.lastIndexOf("@");
   const colon = address.indexOf(":", address.startsWith("ssh://") ? 4 : 0);
-  return colon >= 0 && colon < at ? `${address.slice(0, colon)}:…${address.slice(at)}` : address;
+  if (colon >= 0 && colon < at) return `${address.slice(0, colon)}:…${address.slice(at)}`;
+  // `host:port:user:password`. A mistyped IPv6 address has only hexadecimal digits.
+  return /^[\da-f:.[\]/]*$/i.test(address) ? address : address.replace(/^([^:]*:[^:]*):.*/s, "$1:…");
 }
 
 /** Of two rows with one name neither is taken. */

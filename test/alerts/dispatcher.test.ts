@@ -290,6 +290,7 @@ describe("the services", () => {
 it.each([
   [{ kind: "slack" }, "alerts/field-required"],
   [{ kind: "slack", url: "hooks.example.com/x" }, "alerts/url-invalid"],
+  [{ kind: "email", url: "smtp://me:100%@localhost" }, "alerts/url-not-encoded"],
   [{ kind: "slack", url: "file:relative" }, "alerts/source-invalid"],
   [{ kind: "slack", url: "env:URL", to: ["a@example.com"] }, "alerts/field-unused"],
   [

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
+import iconv from "iconv-lite";
 import type { Cluster } from "../../contract/inventory";
 import { systemClock } from "../../main/clock";
 import { openJournal } from "../../main/recovery/journal";
@@ -80,6 +81,25 @@ local ansible_connection=local
   await expect(page.getByRole("region", { name: "Not taken over" })).toContainText("StrictHostKeyChecking");
   await expect(page.getByText("1 new, 2 changed, 2 to be removed, 0 as before")).toBeVisible();
   await looked(page, "12-import-changes");
+});
+
+test("the columns of a table are shown as they were understood, and can be changed", async () => {
+  const { page } = launched;
+  const path = join(directory, "servers.txt");
+  writeFileSync(
+    path,
+    iconv.encode("主机名,内网IP,公网IP,负责人,密码\npg1,198.51.100.7,203.0.113.7,dba,s3cret\n", "gbk"),
+  );
+  await chosen(path);
+  await page.getByRole("button", { name: "Choose a file…" }).click();
+  await expect(page.getByRole("dialog")).toContainText("These columns have the same meaning: 内网IP, 公网IP.");
+  await page.getByLabel("公网IP").selectOption("address");
+  await expect(page.getByLabel("内网IP")).toHaveValue("ignore");
+  await page.getByLabel("负责人").selectOption("user");
+  await expect(page.getByRole("region", { name: "New", exact: true })).toContainText("dba@203.0.113.7");
+  await expect(page.getByRole("dialog")).toContainText("GBK");
+  await expect(page.getByRole("dialog")).not.toContainText("s3cret");
+  await looked(page, "12-import-columns");
 });
 
 test("a closed dialog leaves what was shown, and a file that waits says so", async () => {

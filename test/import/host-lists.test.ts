@@ -126,6 +126,12 @@ describe("a table", () => {
     expect(JSON.stringify(result)).not.toContain("s3cret");
   });
 
+  it("takes hosts whose names begin like a total, and points out a name that may be a section title", async () => {
+    const result = await read({ "list.csv": "name,address\nProduction,\ncount01,c.test\ne,e:22:root:s3cret\n" });
+    expect(result).toMatchObject({ hosts: ["Production=Production", "count01=c.test"], notes: ["row-name-only"] });
+    expect(JSON.stringify(result.found.unreadable)).toContain("e:22:…");
+  });
+
   it("prefers the SSH port to another, and asks which of two addresses is meant", async () => {
     const files = { "list.csv": "name,Private IP,Public IP,Port,SSH Port\npg1,198.51.100.7,203.0.113.7,5432,2200\n" };
     expect((await read(files)).found.unreadable[0].what.facts).toEqual({ columns: "Private IP, Public IP" });
@@ -170,6 +176,7 @@ describe("a table", () => {
 it.each([
   ["host-list", "dba@pg1:2200 # main\npg2\npg2\n", ["pg1=dba@pg1:2200", "pg2=pg2"]],
   ["host-list", "pg[08-09,12],kv1", ["pg08=pg08", "pg09=pg09", "pg12=pg12", "kv1=kv1"]],
+  ["host-list", "pg1:2200 dba\npg2\n", ["pg1=dba@pg1:2200", "pg2=pg2"]],
   ["etc-hosts", "127.0.1.1 me\nff02::1 ip6-allnodes\n198.51.100.7\tpg1.test pg1\n", ["pg1.test=198.51.100.7"]],
   [
     "clush-groups",

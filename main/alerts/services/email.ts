@@ -43,7 +43,7 @@ async function sendMail({ channel, secrets, events: all, wording }: Message): Pr
   });
   // The other recipients have the message, so it is not sent again.
   if (rejected.length === 0) return delivered;
-  return { outcome: "rejected", reason: sentence("alerts/recipients-rejected", { count: rejected.length }) };
+  return { outcome: "delivered", warning: sentence("alerts/recipients-rejected", { count: rejected.length }) };
 }
 
 export const email: Service = {

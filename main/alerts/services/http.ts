@@ -34,7 +34,9 @@ export async function postJson(
   }
   const { status, retryAfter, body } = reply;
   if (status >= 200 && status < 300) return checkBody(body);
-  const reason = sentence("alerts/http-status", { status: String(status) });
+  const reason = sentence(status >= 500 || status === 429 ? "alerts/http-unavailable" : "alerts/http-status", {
+    status: String(status),
+  });
   // A wrong URL or token (401, 403, 404) can be corrected, and the queued alerts are then still wanted.
   if ([400, 410, 413, 422].includes(status)) return { outcome: "rejected", reason };
   return { outcome: "failed", reason, retryAfterMs: /^\d+$/.test(retryAfter ?? "") ? Number(retryAfter) * 1_000 : 0 };

@@ -4,7 +4,8 @@ import type { AlertEvent } from "../state";
 import type { Wording } from "../text";
 
 export type Delivery =
-  | { readonly outcome: "delivered" }
+  /** `warning`: some recipients did not get it. */
+  | { readonly outcome: "delivered"; readonly warning?: Sentence }
   /** The same message may succeed later. */
   | { readonly outcome: "failed"; readonly reason: Sentence; readonly retryAfterMs?: number }
   /** The service will never take this message. */

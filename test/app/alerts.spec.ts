@@ -1,0 +1,49 @@
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, test } from "@playwright/test";
+import { launchApp } from "./launch";
+import { looked } from "./look";
+
+test("an alert channel is added, tested and removed, and a secret is never written in the clear", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "evenkeel-alerts-app-"));
+  let status = 403;
+  const receiver = createServer((_request, response) => void response.writeHead(status).end("ok"));
+  await once(receiver.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${receiver.address().port}/s3cret`;
+  writeFileSync(join(directory, "config"), "");
+  writeFileSync(join(directory, "url"), `${url}\n`);
+  const { app, page } = await launchApp(directory, join(directory, "config"));
+  try {
+    await page.getByRole("button", { name: "Settings" }).first().click();
+    await page.getByRole("button", { name: "Add channel" }).click();
+    const form = page.getByRole("dialog");
+    await form.getByLabel("Name").fill("ops");
+    await form.getByLabel("Service").selectOption("slack");
+    await form.getByLabel("URL").fill(url);
+    await form.getByRole("button", { name: "Save channel" }).click();
+    // The test desktop has no key storage.
+    await expect(form).toContainText("no key storage is available");
+    await looked(page, "alerts-form");
+    await form.getByLabel("URL").fill(`file:${join(directory, "url")}`);
+    await form.getByRole("button", { name: "Save channel" }).click();
+
+    const channel = page.getByRole("group", { name: "ops" });
+    await channel.getByRole("button", { name: "Send test" }).click();
+    await expect(channel).toContainText("HTTP status 403");
+    await looked(page, "alerts-channel");
+    status = 200;
+    await channel.getByRole("button", { name: "Send test" }).click();
+    await expect(channel).toContainText("ops accepted the test message.");
+    expect(readFileSync(join(directory, "alert-channels.json"), "utf8")).not.toContain("s3cret");
+    await channel.getByRole("button", { name: "Remove" }).click();
+    await channel.getByRole("button", { name: "Confirm removal" }).click();
+    await expect(page.getByText("No alert channel is configured.")).toBeVisible();
+  } finally {
+    await app.close();
+    receiver.close();
+    rmSync(directory, { recursive: true, force: true });
+  }
+});
