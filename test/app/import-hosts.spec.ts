@@ -83,25 +83,6 @@ local ansible_connection=local
   await looked(page, "12-import-changes");
 });
 
-test("the columns of a table are shown as they were understood, and can be changed", async () => {
-  const { page } = launched;
-  const path = join(directory, "servers.txt");
-  writeFileSync(
-    path,
-    iconv.encode("主机名,内网IP,公网IP,负责人,密码\npg1,198.51.100.7,203.0.113.7,dba,s3cret\n", "gbk"),
-  );
-  await chosen(path);
-  await page.getByRole("button", { name: "Choose a file…" }).click();
-  await expect(page.getByRole("dialog")).toContainText("These columns have the same meaning: 内网IP, 公网IP.");
-  await page.getByLabel("公网IP").selectOption("address");
-  await expect(page.getByLabel("内网IP")).toHaveValue("ignore");
-  await page.getByLabel("负责人").selectOption("user");
-  await expect(page.getByRole("region", { name: "New", exact: true })).toContainText("dba@203.0.113.7");
-  await expect(page.getByRole("dialog")).toContainText("GBK");
-  await expect(page.getByRole("dialog")).not.toContainText("s3cret");
-  await looked(page, "12-import-columns");
-});
-
 test("a closed dialog leaves what was shown, and a file that waits says so", async () => {
   const { page } = launched;
   await chosen(null);
@@ -140,6 +121,28 @@ test("a file without hosts says what is in the way, and one that changes nothing
   await expect(page.getByRole("button", { name: "Apply these changes" })).toHaveCount(0);
   await looked(page, "12-import-same");
   await page.keyboard.press("Escape");
+});
+
+test("the columns of a table are shown as they were understood, and can be changed", async () => {
+  const { page } = launched;
+  const path = join(directory, "servers.txt");
+  writeFileSync(
+    path,
+    iconv.encode("主机名,内网IP,公网IP,负责人,密码\npg1,198.51.100.7,203.0.113.7,dba,s3cret\n", "gbk"),
+  );
+  await chosen(path);
+  await expect(page.getByRole("dialog")).toHaveCount(0);
+  await page.getByRole("button", { name: "Import hosts" }).click();
+  await page.getByRole("button", { name: "Choose a file…" }).click();
+  await expect(page.getByRole("dialog")).toContainText("These columns have the same meaning: 内网IP, 公网IP.");
+  await page.getByLabel("公网IP").selectOption("address");
+  await expect(page.getByLabel("内网IP")).toHaveValue("ignore");
+  await page.getByLabel("负责人").selectOption("user");
+  await expect(page.getByRole("region", { name: "New", exact: true })).toContainText("dba@203.0.113.7");
+  await expect(page.getByRole("dialog")).toContainText("GBK");
+  await expect(page.getByRole("dialog")).not.toContainText("s3cret");
+  await looked(page, "12-import-columns");
+  await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
 });
 
 test("imported hosts can be picked for a cluster", async () => {
