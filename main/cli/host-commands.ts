@@ -40,19 +40,19 @@ export const addCommand: CoreCommand = {
     // If something was found and could not be read, that is the reason.
     if (found.clusters.length === 0)
       return fail(context, found.problems[0] ?? sentence("discover/nothing", { node: host }));
-    const added: object[] = [];
+    const added: { clusterId: string; name: string; engine: string; members: string[] }[] = [];
     for (const [index, cluster] of found.clusters.entries()) {
       const kept = name === undefined ? cluster.suggestedName : index === 0 ? name : `${name}-${index + 1}`;
       const { clusterId } = await ask(context, "discovery:keep", { name: kept, cluster });
       const members = cluster.members.map(({ member }) => member);
       added.push({ clusterId, name: kept, engine: cluster.engine, members });
       parts.out(tell(sentence("cli/added", { name: kept, members: members.join(", ") })));
-      await printPreflightSummary(context, clusterId);
     }
     context.data({ clusters: added, problems: found.problems.map((one) => toMessage(context, one)) });
-    if (found.problems.length === 0) return 0;
-    parts.out(tell(sentence("cli/added-in-part", { count: found.problems.length })));
-    return 1;
+    const count = found.problems.length;
+    if (count > 0) parts.out(tell(sentence("cli/added-in-part", { count })));
+    for (const { clusterId } of added) await printPreflightSummary(context, clusterId);
+    return count > 0 ? 1 : 0;
   },
 };
 
