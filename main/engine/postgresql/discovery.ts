@@ -5,7 +5,7 @@ import type { Discovery, DiscoveryAsk, Discovered, HostProcess } from "../engine
 import { findContainer } from "../shared/control/container";
 import { foundTogether } from "../shared/found-together";
 import { isLoopback } from "../shared/loopback";
-import { controlText } from "../shared/service-control";
+import { controlText, type Launch } from "../shared/service-control";
 import { givenTls, inClearOrTls } from "../shared/tls";
 import { parseConnection, selectWithoutSecrets } from "./conninfo";
 import { findServers, isPostgres, type FoundSocket, type HostServers } from "./find-servers";
@@ -90,6 +90,7 @@ function buildSettings(
     account: container === null ? account : "root",
     control: service === undefined || service.kind === "plain" ? byHand : controlText(service),
     environment: service?.kind === "plain" ? formatEnvironment(process?.environment ?? {}) : "",
+    archiveVariables: service?.kind === "plain" ? listArchiveVariables(service).join(", ") : "",
     logFile,
     user: "postgres",
     database: "postgres",
@@ -105,6 +106,11 @@ function formatEnvironment(environment: Readonly<Record<string, string>>): strin
     .map(([name, value]) => `${name}=${value}`)
     .filter((pair) => /^(PATH|LD_LIBRARY_PATH|LANG|LC_ALL|TZ|PGPASSFILE)=\S+$/.test(pair))
     .join(" ");
+}
+
+function listArchiveVariables({ withheld = [], required = [], environment = {} }: Launch): readonly string[] {
+  const names = [...withheld, ...required, ...Object.keys(environment)];
+  return names.filter((name) => /^(WAL[GE]|PGBACKREST|BARMAN|AWS|AZURE|GOOGLE|GCS|OS)_/.test(name));
 }
 
 function inspectServer(

@@ -15,6 +15,7 @@ import {
   parseMissingPrograms,
   parseNames,
   rewindRolesStatement,
+  tablespacesStatement,
   unloggedStatement,
 } from "./recovery-probes";
 import { buildStoredSettingsScript, parseStoredSettings, type StoredSettings } from "./stored-settings";
@@ -312,6 +313,7 @@ export interface PostgresqlProbes extends ServerProbes, Readonly<Record<string, 
   readonly storedSettings: Probe<StoredSettings>;
   /** Roles that pg_rewind can log in as. */
   readonly rewindRoles: Probe<readonly string[]>;
+  readonly tablespaces: Probe<readonly string[]>;
   readonly isLocalOnlyUser: Probe<boolean>;
   readonly missingPrograms: Probe<readonly string[]>;
   /** Databases that have unlogged tables. */
@@ -369,6 +371,7 @@ export function postgresqlProbes(asKept: PostgresqlSite): PostgresqlProbes {
       parse: parseStoredSettings,
       isNeeded: ({ state }) => state?.kind !== "value",
     },
+    tablespaces: { ...sql(tablespacesStatement, parseNames), asked: "for-recoveries" },
     rewindRoles: { ...sql(rewindRolesStatement, parseNames), asked: "for-recoveries" },
     isLocalOnlyUser: { ...sql(localOnlyStatement, parseLocalOnly), asked: "for-recoveries" },
     missingPrograms: {

@@ -14,6 +14,9 @@ export const rewindFunctions = [
 export const rewindRolesStatement = `SELECT rolname AS name FROM pg_roles WHERE rolcanlogin AND (rolreplication OR rolsuper)
 ${rewindFunctions.map((signature) => ` AND has_function_privilege(oid, '${signature}', 'EXECUTE')`).join("\n")}`;
 
+/** Tablespaces outside the data directory. */
+export const tablespacesStatement = `SELECT spcname AS name FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%' ORDER BY 1`;
+
 /**
  * Databases with unlogged relations. `pg_class` would show only the database of the session, so this looks for init forks, which standbys
  * have too.

@@ -31,6 +31,8 @@ export const postgresqlSettings = {
   control: { kind: "text", default: byHand },
   /** `NAME=value` pairs, separated by spaces, with which pg_ctl starts it. */
   environment: { kind: "text", default: "" },
+  /** Names of variables that its archive tool reads and that are not stored, because they may hold credentials. */
+  archiveVariables: { kind: "text", default: "" },
   /** Where its output goes when pg_ctl starts it. */
   logFile: { kind: "text", default: "" },
   user: { kind: "text", default: "postgres" },

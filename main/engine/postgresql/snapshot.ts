@@ -41,6 +41,7 @@ export interface Server extends SlotKeeper, Place {
   readonly walTimeline: Reading<number>;
   readonly storedSettings: Reading<StoredSettings>;
   readonly rewindRoles: Reading<readonly string[]>;
+  readonly tablespaces: Reading<readonly string[]>;
   readonly isLocalOnlyUser: Reading<boolean>;
   readonly missingPrograms: Reading<readonly string[]>;
   readonly unlogged: Reading<readonly string[]>;

@@ -1,4 +1,5 @@
 import { sentence, type Sentence } from "../../../../contract/sentence";
+import { byHand } from "../settings";
 import type { Condition } from "../../engine";
 import {
   isDelayed,
@@ -62,9 +63,15 @@ export function objectionsToChangeFiles({ liveness, node }: Server): readonly Se
  * failover is taken back by the plan from a server that is stopped.
  */
 export function objectionsToStart({ liveness, member, node, site }: Server): readonly Sentence[] {
-  if (liveness.kind !== "value") return [];
+  const { control, archiveVariables: names } = site.settings;
+  const losesVariables = control === byHand && names !== "";
+  const environment = losesVariables ? [sentence("postgresql/start-loses-variables", { member, names })] : [];
+  if (liveness.kind !== "value") return environment;
   const locks = liveness.value.locks.filter((lock) => lock !== "own" || liveness.value.kind === "running");
-  return locks.map((lock) => sentence("postgresql/kept-down", { member, node, back: lockCommands(site, lock).back }));
+  return [
+    ...environment,
+    ...locks.map((lock) => sentence("postgresql/kept-down", { member, node, back: lockCommands(site, lock).back })),
+  ];
 }
 
 /** With its slot the WAL went that the server still needs; made anew the slot would not bring it back, so its data have to be copied. */

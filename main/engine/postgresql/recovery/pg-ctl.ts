@@ -26,13 +26,16 @@ export function buildPgCtl(site: PostgresqlSite, ...words: readonly string[]): C
 }
 
 /** Describes a server without a service manager to the planner, which checks its program and files before anything is stopped. */
-function describeByHand({ settings: { binDirectory, dataDirectory, configFile } }: PostgresqlSite): ServiceControl {
+function describeByHand({
+  settings: { binDirectory, dataDirectory, configFile, logFile },
+}: PostgresqlSite): ServiceControl {
   return {
     kind: "script",
     start: [`${binDirectory}/pg_ctl`, "start", "-D", dataDirectory],
     stop: [`${binDirectory}/pg_ctl`, "stop", "-D", dataDirectory],
     workingDirectory: "/",
     environment: {},
+    ...(logFile !== "" && { outputFile: logFile }),
     files: [`${binDirectory}/postgres`, `${dataDirectory}/PG_VERSION`, ...(configFile === "" ? [] : [configFile])],
   };
 }
@@ -55,6 +58,8 @@ export function buildStopEffect({ site, liveness }: Server): Effect {
   const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
   const { control, account } = site.settings;
   const service = controlOf(control);
+  if (pid > 0 && (service?.kind === "supervisor" || service?.kind === "runit"))
+    return withInterrupt(stopEffect(service, account, pid), pid);
   // A plain process would get SIGTERM, which waits for every client to disconnect.
   if (service !== null && service.kind !== "plain") return withFastShutdown(site, stopEffect(service, account, pid));
   const command = buildPgCtl(site, "stop", "-m", "fast", "-w", "-t", "60");
@@ -70,5 +75,12 @@ function withFastShutdown(site: PostgresqlSite, stop: Effect): Effect {
   const fast = buildPgCtl(site, "stop", "-m", "fast", "-W");
   if (!isInContainer(site) || stop.kind !== "run" || stop.command.runAs !== fast.runAs) return stop;
   const script = `${quote(stop.command.argv)} & sleep 2; ${quote(fast.argv)} >/dev/null 2>&1; wait $!`;
+  return { ...stop, command: { ...stop.command, argv: ["/bin/sh", "-c", script] } };
+}
+
+/** supervisor and runit send SIGTERM too. SIGINT turns the shutdown that it has begun into a fast one. */
+function withInterrupt(stop: Effect, pid: number): Effect {
+  if (stop.kind !== "run") return stop;
+  const script = `${quote(stop.command.argv)} & sleep 2; kill -INT ${pid} 2>/dev/null; wait $!`;
   return { ...stop, command: { ...stop.command, argv: ["/bin/sh", "-c", script] } };
 }

@@ -65,12 +65,14 @@ export function rewindToPrimary(joining: Joining): Step {
 /**
  * The old data is kept next to the data directory under an unused name, and is put back if the copy fails. A directory that cannot be
  * renamed, such as a mount point or a container's volume, keeps the old data inside; base backups skip names that begin with pgsql_tmp.
+ * A WAL directory on another disk stays in use: its old files join the old data.
  */
 const copyScript = `suffix=$1 source=$2 slot=$3 mark=$4; ${saveOptions}
 data=$(cd "$data" && pwd -P) && cd / || exit 1; use_secret
 unused() { name=$1 number=1; while [ -e "$name" ] || [ -L "$name" ]; do number=$((number + 1)); name=$1-$number; done; echo "$name"; }
 copy() { mkdir -m 700 "$1" && "$bin/pg_basebackup" -D "$1" -d "$source" -X stream -c fast -S "$slot" </dev/null; }
 move() { for file in "$1"/*; do case \${file##*/} in pgsql_tmp.*|lost+found) ;; *) [ ! -e "$file" ] || mv "$file" "$2" || return ;; esac; done; }
+wal=; [ ! -L "$data/pg_wal" ] || wal=$(readlink -f "$data/pg_wal"); case $wal in "$data"/*) wal= ;; esac
 kept=$(unused "$data.$suffix")
 if mv -T "$data" "$kept" 2>/dev/null; then
  echo "The old data are in $kept."
@@ -81,6 +83,8 @@ else
  echo "The old data are in $kept."
  mkdir -m 700 "$kept" && move "$data" "$kept" && : >"$data/standby.signal" && move "$new" "$data" && rm -r "$new" || exit 1
 fi
+[ -z "$wal" ] || { : >"$data/standby.signal" && rm "$kept/pg_wal" && mkdir -m 700 "$kept/pg_wal" && move "$wal" "$kept/pg_wal" &&
+ move "$data/pg_wal" "$wal" && rmdir "$data/pg_wal" && ln -s "$wal" "$data/pg_wal"; } || exit 1
 ${finishAsStandby}`;
 
 export function copyFromPrimary(joining: Joining): Step {

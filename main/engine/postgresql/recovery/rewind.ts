@@ -48,7 +48,7 @@ function renewal(
             ...objectionsToDelay(server),
             ...objectionsToLogin(snapshot, server),
             ...checkProgram(server, rewinds ? "pg_rewind" : "pg_basebackup"),
-            ...(rewinds ? objectionsToRewind(snapshot, server) : []),
+            ...(rewinds ? objectionsToRewind(snapshot, server) : checkTablespaces(snapshot, server)),
           ],
         })),
 
@@ -82,6 +82,13 @@ function renewal(
       };
     },
   };
+}
+
+/** pg_basebackup refuses a tablespace directory that is not empty, and only the data directory is set aside. */
+function checkTablespaces(snapshot: ServersSnapshot, { member }: Server): readonly Sentence[] {
+  const tablespaces = solePrimary(snapshot)?.tablespaces;
+  if (tablespaces?.kind !== "value" || tablespaces.value.length === 0) return [];
+  return [sentence("postgresql/rebuild-has-tablespaces", { member, tablespaces: tablespaces.value.join(", ") })];
 }
 
 function objectionsToLogin(snapshot: ServersSnapshot, server: Server): readonly Sentence[] {

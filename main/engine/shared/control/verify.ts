@@ -132,9 +132,15 @@ function verifyControl(access: NodeAccess, control: ServiceControl, intent: Inte
     case "script":
       return verifyLaunch(access, control, intent);
     case "supervisor":
-      return verifySupervisor(access, control.program, intent);
+      return Promise.all([
+        verifySupervisor(access, control.program, intent),
+        verifyDirectChild(access, "supervisord", intent),
+      ]).then((all) => all.flat());
     case "runit":
-      return findMissing(access, intent, "program", [`${control.directory}/run`]);
+      return Promise.all([
+        findMissing(access, intent, "program", [`${control.directory}/run`]),
+        verifyDirectChild(access, "runsv", intent),
+      ]).then((all) => all.flat());
     case "commands":
       return verifyCommands(access, control, intent);
     case "managed":
@@ -260,6 +266,22 @@ async function verifyOutsideUnit(
   return bystanders.length > 0
     ? [sentence("control/main-of-shared-unit", { ...facts, processes: nameProcesses(bystanders) })]
     : [sentence("control/now-in-unit", facts)];
+}
+
+/** supervisor and runit signal only their own child. If that is a shell that did not `exec` the server, the server outlives the stop. */
+async function verifyDirectChild(
+  access: NodeAccess,
+  manager: "supervisord" | "runsv",
+  { node, pid, stops, needsStart }: Intent,
+): Promise<readonly Sentence[]> {
+  if (!stops || !needsStart || pid === 0) return [];
+  const table = await readProcessTable(access);
+  const parentPid = table.find((row) => row.pid === pid)?.parentPid;
+  const parent = table.find((row) => row.pid === parentPid);
+  // These wrappers pass SIGTERM on to their child.
+  const forwarders = [manager, "sudo", "runuser", "su", "tini", "dumb-init"];
+  if (parent === undefined || forwarders.includes(parent.name)) return [];
+  return [sentence("control/not-direct-child", { node, manager, pid, parent: parent.name })];
 }
 
 async function verifySupervisor(
