@@ -153,7 +153,8 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
       reasonOf: (error) => reasonOf(error, "node"),
     };
     const found = await redisCluster.discovery?.look(node, ask);
-    expect(found?.problems).toEqual([]);
+    // These servers were started by hand with flags only, so they are monitored but could not be started again.
+    expect(found?.problems.map(({ code }) => code)).toEqual(servers.map(() => "redis-replication/launch.no-file"));
     expect(found?.members.map(({ member }) => [member.settings.port, member.settings.tls])).toEqual(
       servers.map(({ port }) => [port, true]).sort(([one], [other]) => Number(one) - Number(other)),
     );
