@@ -56,9 +56,11 @@ export function readTable(
   const [nameAt, addressAt] = [meanings.indexOf("name"), meanings.indexOf("address")];
   const isNameAlone = ({ cells }: Row): boolean =>
     cells.every((cell, index) => (cell.trim() !== "") === (index === nameAt));
+  const refusedLines = new Set(unreadable.map((one) => one.line));
   if (addressAt >= 0 && !hostRows.every(isNameAlone))
     for (const { cells, line: rowLine } of hostRows.filter(isNameAlone))
-      notTaken.push(problem({ file, line: rowLine }, "import/row-name-only", { name: cells[nameAt] ?? "" }));
+      if (!refusedLines.has(rowLine))
+        notTaken.push(problem({ file, line: rowLine }, "import/row-name-only", { name: cells[nameAt] ?? "" }));
   return { ...found, columns, notTaken, unreadable, isPartial: found.isPartial || brokenRows.length > 0 };
 }
 
