@@ -87,7 +87,23 @@ export function callOf(
  * Finds out whether it takes TLS only, and who it lets in: what the person gave, else what the server's own configuration names, where this
  * login may read it. Throws what the last try throws.
  */
-export async function spokenTo(
+export function spokenTo(
+  access: NodeAccess,
+  ask: DiscoveryAsk,
+  found: FoundServer,
+  isSentinel: boolean,
+): Promise<FoundServer> {
+  const ofHost = logins.get(ask) ?? new Map<string, Promise<FoundServer>>();
+  const key = JSON.stringify([found.host, found.port, isSentinel]);
+  const login = ofHost.get(key) ?? logIn(access, ask, found, isSentinel);
+  logins.set(ask, ofHost.set(key, login));
+  return login.then(({ speech }) => ({ ...found, ...(speech && { speech }) }));
+}
+
+/** Several engines inspect the same server in one discovery. They share one login, because two refusals stop all further attempts. */
+const logins = new WeakMap<DiscoveryAsk, Map<string, Promise<FoundServer>>>();
+
+async function logIn(
   access: NodeAccess,
   ask: DiscoveryAsk,
   found: FoundServer,
