@@ -129,6 +129,7 @@ const FleetRow = memo(function FleetRow({
         <button
           type="button"
           className="plain-button strong cut covers-row"
+          title={cluster.name}
           onClick={() => go({ kind: "cluster", clusterId, page: "overview", ...then })}
         >
           {cluster.name}
@@ -140,7 +141,9 @@ const FleetRow = memo(function FleetRow({
         )}
         {then.atMs === undefined && <AutomaticTag clusterId={clusterId} isShort />}
         <MutedSign mute={cluster.mute} />
-        <span className="dim small cut gives-way">{engine}</span>
+        <span className="dim small cut gives-way" title={engine}>
+          {engine}
+        </span>
       </span>
       <span role="cell">
         <Now cluster={cluster} isOld={isOld} />
