@@ -54,16 +54,18 @@ Host db1
     const path = join(ssh.directory, "hosts");
     writeFileSync(path, `db1 ansible_port=${port}\n`);
     const said: string[] = [];
+    const notes: string[] = [];
     const code = await runCommand(
       ["import", path, "--accept", "--data", core.directory, "--ssh-config", join(ssh.directory, "config")],
       {
         version: "0",
         standardDirectory: core.directory,
         out: (line) => said.push(line),
-        err: (line) => said.push(line),
+        err: (line) => notes.push(line),
       },
     );
     expect([code, said.at(-1)]).toEqual([0, "Applied: 1 new, 0 changed, 0 removed."]);
+    expect(notes).toEqual(["Read as: ansible-ini, UTF-8. Use --as if that is wrong."]);
     expect((await core.read("1")).nodes[0]?.reachability.state).toBe("reachable");
   });
 });

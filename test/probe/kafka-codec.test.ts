@@ -10,6 +10,7 @@ const brokers = [
 const topicOf = (name: string, leaderId: number) => ({
   name,
   partitions: [0, 1].map((partitionIndex) => ({
+    errorCode: 0,
     partitionIndex,
     leaderId,
     replicaNodes: [1, 2],
