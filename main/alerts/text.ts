@@ -21,7 +21,7 @@ export function formatHeadline(event: AlertEvent, wording: Wording): string {
   return truncateBytes(line.replace(/[\s\p{Cc}]+/gu, " "), maxLineBytes);
 }
 
-/** Returns the events that people are told of, in order. */
+/** Returns the events to notify about, in order. */
 export function listAnnounced(events: readonly AlertEvent[]): readonly AlertEvent[] {
   return events.filter(({ type }) => type !== "withdrawn");
 }

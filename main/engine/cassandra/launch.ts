@@ -7,7 +7,7 @@ import type { ServiceControl } from "../shared/service-control";
 const notRepeated = /^-Dcassandra(?:-|\.(?:logdir|replace_address)=)/;
 
 /**
- * A node that bin/cassandra started is started by it again. If JVM_OPTS was exported, the script's additions cannot be told from the
+ * A node that bin/cassandra started is started by it again. If JVM_OPTS was exported, the script's additions look the same as the
  * operator's, so the node keeps its exact arguments instead.
  */
 export function findCassandraControl(process: HostProcess, script: string): ServiceControl {
