@@ -1,11 +1,9 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import type { Engine, MemberReadings } from "../../main/engine/engine";
 import { hdfs } from "../../main/engine/hdfs";
 import type { HdfsProbes } from "../../main/engine/hdfs/probes";
 import type { hdfsSettings, HdfsSite } from "../../main/engine/hdfs/settings";
 import type { HdfsSnapshot } from "../../main/engine/hdfs/snapshot";
-import { casesRoot, replay } from "../engine/case";
+import { readResponse, replay } from "../engine/case";
 import { measure, median } from "./measure";
 
 const dataNodeCount = 2_000;
@@ -58,7 +56,7 @@ function siteIn(members: Members, member: string): HdfsSite {
 
 /** What was recorded of three DataNodes, with as many as are wanted in their place. */
 function largeAnswer(): string {
-  const raw = readFileSync(join(casesRoot, "hdfs", "healthy", "h1:namenode", "nameNode.out"), "utf8");
+  const raw = readResponse("hdfs", "healthy", "h1:namenode", "nameNode");
   const start = raw.indexOf("{");
   const body = JSON.parse(raw.slice(start)) as { readonly beans: Record<string, unknown>[] };
   for (const bean of body.beans) {

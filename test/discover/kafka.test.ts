@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -8,7 +8,7 @@ import { kafkaDiscovery } from "../../main/engine/kafka/discovery";
 import { kafkaProbes } from "../../main/engine/kafka/probes";
 import type { KafkaSite } from "../../main/engine/kafka/settings";
 import type { Command, NodeAccess } from "../../main/ssh/access";
-import { casesRoot, rawFile } from "../engine/case";
+import { readResponse } from "../engine/case";
 
 let folder = "";
 /** What left the host. */
@@ -61,7 +61,7 @@ async function discovered(): Promise<{ readonly process: HostProcess; readonly s
   const ask = {
     given: { user: "", certFile: "", keyFile: "" },
     processes: () => Promise.resolve([process]),
-    call: () => Promise.resolve(readFileSync(rawFile(join(casesRoot, "kafka", "healthy"), "k1", "served"), "utf8")),
+    call: () => Promise.resolve(readResponse("kafka", "healthy", "k1", "served")),
     reasonOf: () => ({ code: "ssh/deadline", facts: {} }),
   } as unknown as DiscoveryAsk;
   const { members, problems } = await kafkaDiscovery.look(access, ask);

@@ -1,12 +1,10 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { discover, type DiscoverParts } from "../../main/discover/discover";
 import type { AnyEngine, DiscoveryAsk, HostProcess } from "../../main/engine/engine";
 import { patroni } from "../../main/engine/patroni";
 import { NotThere, type HttpCall } from "../../main/probe/probe";
 import type { NodeAccess } from "../../main/ssh/access";
-import { casesRoot, rawFile, readCase, type RecordedCase } from "../engine/case";
+import { findResponse, readCase, type RecordedCase } from "../engine/case";
 
 /** A cluster as a case has recorded it, and what of its configuration a login may read. */
 interface RecordedCluster {
@@ -39,8 +37,8 @@ function membersOn({ name, stoppedOn }: RecordedCluster, node: string): readonly
 
 /** Null where the recorded member did not answer. */
 function answer({ name, change, isSilent }: RecordedCluster, { member }: RecordedMember, probe: string): string | null {
-  const file = rawFile(join(casesRoot, "patroni", name), member, probe);
-  return isSilent !== true && existsSync(file) ? change(readFileSync(file, "utf8")) : null;
+  const response = findResponse("patroni", name, member, probe);
+  return isSilent !== true && response !== null ? change(response) : null;
 }
 
 /** A Patroni and the server it keeps, as their host lists them. */

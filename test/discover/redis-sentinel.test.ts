@@ -1,12 +1,10 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { discover, type DiscoverParts } from "../../main/discover/discover";
 import type { DiscoveryAsk, HostProcess } from "../../main/engine/engine";
 import { redisSentinel } from "../../main/engine/redis-sentinel";
 import { NotThere, type RedisCall } from "../../main/probe/probe";
 import type { NodeAccess } from "../../main/ssh/access";
-import { casesRoot, rawFile, readCase, type RecordedCase } from "../engine/case";
+import { findResponse, readCase, type RecordedCase } from "../engine/case";
 
 /** One set of sentinels and servers as a case has recorded it, or as it is with a set of its own made out of it by `change`. */
 interface RecordedSet {
@@ -37,8 +35,8 @@ function portOf({ settings }: RecordedMember): string {
 }
 
 function answer({ caseOf, change }: RecordedSet, { member, node }: RecordedMember, probe: string): string | null {
-  const file = rawFile(join(casesRoot, "redis-sentinel", caseOf(node)), member, probe);
-  return existsSync(file) ? change(readFileSync(file, "utf8"), node) : null;
+  const response = findResponse("redis-sentinel", caseOf(node), member, probe);
+  return response === null ? null : change(response, node);
 }
 
 function processOf(member: RecordedMember): HostProcess {

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
 import { z } from "zod";
 import { reachabilitySchema } from "../../contract/health";
 import { memberSchema } from "../../contract/inventory";
@@ -11,11 +11,9 @@ import type { Evidence } from "../../contract/figure";
 import { evidenceId, type Probes, type Reading, type Readings } from "../../main/probe/probe";
 import { readingOf } from "../../main/probe/run-probes";
 import { siteOf } from "../../main/monitor/gather";
+import { caseExtension, casesRoot, readSections, writeSections } from "./case-file";
 
-/**
- * One recorded look at a cluster: `case.json` beside `<member>/<probe>.out`, the raw answers. Written by the recorder from a real
- * cluster and never by hand; `expected.json` says what the engine must make of it.
- */
+/** One recorded poll of a cluster. The recorder writes it from a real cluster; nobody edits it by hand. */
 export const caseSchema = z.object({
   engine: z.string(),
   /** What was done to the cluster, in a sentence. */
@@ -33,7 +31,7 @@ export const caseSchema = z.object({
         z.object({
           takenAt: z.number(),
           tookMs: z.number(),
-          /** Present where no answer came: the raw file is then absent. */
+          /** Set if the probe got no response. The case then has no section for it. */
           reason: sentenceSchema.optional(),
         }),
       ),
@@ -42,44 +40,62 @@ export const caseSchema = z.object({
 });
 export type RecordedCase = z.infer<typeof caseSchema>;
 
-export const casesRoot = join(import.meta.dirname, "..", "recordings");
-/** The look before, which rates are made from, lies in a folder of its own inside the case. */
-export const previousFolder = "previous";
+/** A poll with its raw responses, keyed by `<member> <probe>`. */
+export interface RecordedPoll {
+  readonly recorded: RecordedCase;
+  readonly responses: ReadonlyMap<string, string>;
+}
+
+/** The sections of the earlier poll, from which rates are computed, start with this. */
+const previousPrefix = "previous ";
 
 export function casesOf(engine: string): readonly string[] {
   const directory = join(casesRoot, engine);
   if (!existsSync(directory)) return [];
-  return readdirSync(directory, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map(({ name }) => name)
+  return readdirSync(directory)
+    .filter((file) => file.endsWith(caseExtension))
+    .map((file) => file.slice(0, -caseExtension.length))
     .sort();
 }
 
-export function readCase(engine: string, name: string): RecordedCase {
-  return caseSchema.parse(JSON.parse(readFileSync(join(casesRoot, engine, name, "case.json"), "utf8")));
+export function readCase(engine: string, name: string, prefix = ""): RecordedCase {
+  const text = readSections(engine, name).get(`${prefix}case`);
+  if (text === undefined) throw new Error(`there is no recorded case ${engine}/${name}`);
+  return caseSchema.parse(JSON.parse(text));
 }
 
-export function rawFile(directory: string, member: string, probe: string): string {
-  return join(directory, member.replaceAll("/", "_"), `${probe}.out`);
+/** Returns null if the probe got no response. */
+export function findResponse(engine: string, name: string, member: string, probe: string, prefix = ""): string | null {
+  return readSections(engine, name).get(`${prefix}response ${member} ${probe}`) ?? null;
 }
 
-/** What was expected of a case stays, and is held against the new recording. */
-export function writeCase(directory: string, recorded: RecordedCase, raws: ReadonlyMap<string, string>): void {
+export function readResponse(engine: string, name: string, member: string, probe: string, prefix = ""): string {
+  const response = findResponse(engine, name, member, probe, prefix);
+  if (response === null) throw new Error(`${engine}/${name} has no response of ${member} to ${probe}`);
+  return response;
+}
+
+/** Returns the assessment that the engine must produce for the case, or null if none has been written yet. */
+export function readExpected(engine: string, name: string): unknown {
+  return JSON.parse(readSections(engine, name).get("expected") ?? "null");
+}
+
+export function writeExpected(engine: string, name: string, expected: unknown): void {
+  const others = [...readSections(engine, name)].filter(([section]) => section !== "expected");
+  writeSections(engine, name, new Map([["expected", JSON.stringify(expected, null, 2)], ...others]));
+}
+
+/** Replaces the recording and keeps the expectation, so that the new recording is checked against it. */
+export function writeCase(engine: string, name: string, poll: RecordedPoll, previous?: RecordedPoll): void {
   const neutral = neutralizer();
-  const expectation = join(directory, "expected.json");
-  const expected = existsSync(expectation) ? readFileSync(expectation) : null;
-  rmSync(directory, { recursive: true, force: true });
-  mkdirSync(directory, { recursive: true });
-  if (expected !== null) writeFileSync(expectation, expected);
-  writeFileSync(join(directory, "case.json"), neutral(`${JSON.stringify(recorded, null, 2)}\n`));
-  for (const { member, probes } of recorded.members)
-    for (const probe of Object.keys(probes)) {
-      const raw = raws.get(`${member.member} ${probe}`);
-      if (raw === undefined) continue;
-      const file = rawFile(directory, member.member, probe);
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, neutral(raw));
-    }
+  const sections = new Map([...readSections(engine, name)].filter(([section]) => section === "expected"));
+  const addPoll = (prefix: string, { recorded, responses }: RecordedPoll): void => {
+    sections.set(`${prefix}case`, neutral(JSON.stringify(recorded, null, 2)));
+    for (const [key, response] of responses) sections.set(`${prefix}response ${key}`, neutral(response));
+  };
+  addPoll("", poll);
+  if (previous !== undefined) addPoll(previousPrefix, previous);
+  writeSections(engine, name, sections);
 }
 
 /** Where this checkout stands, and what this machine is reached at, is no part of what a cluster answered. */
@@ -106,22 +122,21 @@ export function replay<F extends SettingFields, P extends Probes>(
   /** Of the look itself, and not of the one before. */
   alter: Alter = asRecorded,
 ): readonly MemberReadings<F, P>[] {
-  const directory = join(casesRoot, engine.id, name);
-  const before = existsSync(join(directory, previousFolder, "case.json"))
-    ? replayFolder(engine, join(directory, previousFolder), asRecorded)
-    : [];
-  return replayFolder(engine, directory, alter).map((now) => {
+  const hasPrevious = readSections(engine.id, name).has(`${previousPrefix}case`);
+  const before = hasPrevious ? replayPoll(engine, name, previousPrefix, asRecorded) : [];
+  return replayPoll(engine, name, "", alter).map((now) => {
     const previous = before.find(({ site }) => site.node === now.site.node && site.member === now.site.member);
     return previous === undefined ? now : { ...now, previous: previous.readings };
   });
 }
 
-function replayFolder<F extends SettingFields, P extends Probes>(
+function replayPoll<F extends SettingFields, P extends Probes>(
   engine: Engine<F, P, unknown>,
-  directory: string,
+  caseName: string,
+  prefix: string,
   alter: Alter,
 ): readonly MemberReadings<F, P>[] {
-  const recorded = caseSchema.parse(JSON.parse(readFileSync(join(directory, "case.json"), "utf8")));
+  const recorded = readCase(engine.id, caseName, prefix);
   return recorded.members.map(({ member, reachability, probes }) => {
     const site = siteOf(engine, member);
     const readings = Object.entries(engine.probes(site)).map(([name, probe]): readonly [string, Reading<unknown>] => {
@@ -129,7 +144,7 @@ function replayFolder<F extends SettingFields, P extends Probes>(
       if (taken === undefined) return [name, notAsked(member.node, member.member, name)];
       const raw =
         taken.reason === undefined
-          ? alter(readFileSync(rawFile(directory, member.member, name), "utf8"), name, member.member)
+          ? alter(readResponse(engine.id, caseName, member.member, name, prefix), name, member.member)
           : "";
       const evidence = (outcome: Evidence["outcome"]): Evidence => ({
         id: evidenceId(member.node, member.member, name),

@@ -2,6 +2,7 @@
 // is only worded anew. Ends with 1 where a verdict, a plan or an objection differs.
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
+import { caseExtension, parseSections } from "./case-file";
 
 const [commit = "HEAD"] = process.argv.slice(2);
 const git = (...words: readonly string[]): string =>
@@ -19,11 +20,25 @@ function leaves(text: string | null): ReadonlyMap<string, string> {
   return found;
 }
 
-/** The lines that tell two versions of a file apart, as `path: before -> now`. */
-function differences(path: string): readonly string[] {
-  const isThen = git("ls-tree", "--name-only", commit, path) !== "";
-  const before = leaves(isThen ? git("show", `${commit}:${path}`) : null);
-  const now = leaves(existsSync(path) ? readFileSync(path, "utf8") : null);
+function readAtCommit(path: string): string | null {
+  return git("ls-tree", "--name-only", commit, path) === "" ? null : git("show", `${commit}:${path}`);
+}
+
+function readCurrent(path: string): string | null {
+  return existsSync(path) ? readFileSync(path, "utf8") : null;
+}
+
+/** Older commits store a case as a directory, with the expectation in a file of its own. */
+function findExpectation(read: (path: string) => string | null, path: string): string | null {
+  const text = read(path);
+  if (text === null) return read(`${path.slice(0, -caseExtension.length)}/expected.json`);
+  return parseSections(text).get("expected") ?? null;
+}
+
+/** Lists the differences between two JSON texts, as `path: before -> now`. */
+function differences(oldText: string | null, newText: string | null): readonly string[] {
+  const before = leaves(oldText);
+  const now = leaves(newText);
   return [...new Set([...before.keys(), ...now.keys()])]
     .filter((name) => before.get(name) !== now.get(name))
     .map((name) => `  ${name}: ${before.get(name) ?? "(not there)"} -> ${now.get(name) ?? "(not there)"}`);
@@ -35,12 +50,19 @@ function changed(...patterns: readonly string[]): readonly string[] {
   return `${tracked}${added}`.split("\n").filter((path) => path !== "");
 }
 
-const verdicts = changed("test/recordings/*/expected.json").map((path) => ({ path, lines: differences(path) }));
-const wordings = changed("main/*messages.en.json", "renderer/i18n/en.json").flatMap(differences);
+const verdicts = changed(`test/recordings/*${caseExtension}`)
+  .map((path) => ({
+    path,
+    lines: differences(findExpectation(readAtCommit, path), findExpectation(readCurrent, path)),
+  }))
+  .filter(({ lines }) => lines.length > 0);
+const wordings = changed("main/*messages.en.json", "renderer/i18n/en.json").flatMap((path) =>
+  differences(readAtCommit(path), readCurrent(path)),
+);
 for (const { path, lines } of verdicts) console.log([path, ...lines].join("\n"));
 if (wordings.length > 0) console.log(["Words:", ...wordings].join("\n"));
-const count = verdicts.filter(({ lines }) => lines.length > 0).length;
+const count = verdicts.length;
 console.log(
-  `\n${count} recorded cases are judged otherwise than at ${commit}, ${wordings.length} messages are new, gone or worded anew.`,
+  `\n${count} recorded cases are assessed differently than at ${commit}; ${wordings.length} messages were added, removed or reworded.`,
 );
 process.exitCode = count === 0 ? 0 : 1;

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
@@ -8,7 +8,8 @@ import { engines, hostEngine } from "../../main/engine/registry";
 import { NotThere, ParseError } from "../../main/probe/probe";
 import { siteOf } from "../../main/monitor/gather";
 import { chooseLength } from "../setup/property-runs";
-import { casesOf, casesRoot, neutralRoot, rawFile, readCase, replay } from "./case";
+import { casesOf, neutralRoot, readCase, readExpected, readResponse, replay, writeExpected } from "./case";
+import { casesRoot, readSections } from "./case-file";
 import { assessCase, judge, type Judged } from "./judged";
 
 const needed = ["healthy", "one-node-silent", "refused", "garbled"];
@@ -21,10 +22,6 @@ function notRecorded(engine: string): Readonly<Record<string, string>> {
   return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Record<string, string>) : {};
 }
 
-function expectedFile(engine: string, name: string): string {
-  return join(casesRoot, engine, name, "expected.json");
-}
-
 describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine })))("$id", ({ id, engine }) => {
   const names = casesOf(id);
 
@@ -34,12 +31,11 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
 
   it.each(names)("%s is judged as expected", (name) => {
     const judged = engine.open((opened) => judge(opened, name));
-    const file = expectedFile(id, name);
     // What says the same is left as it stands, so that a difference is one to be read.
     if (writes && !isDeepStrictEqual(JSON.parse(JSON.stringify(judged)), expected(id, name)))
-      writeFileSync(file, `${JSON.stringify(judged, null, 2)}\n`);
-    expect(existsSync(file), `npm run record ${id} ${name} writes what is expected of it`).toBe(true);
-    expect(JSON.parse(JSON.stringify(judged))).toEqual(JSON.parse(readFileSync(file, "utf8")));
+      writeExpected(id, name, judged);
+    expect(expected(id, name), `npm run record ${id} ${name} writes the expectation`).not.toBeNull();
+    expect(JSON.parse(JSON.stringify(judged))).toEqual(expected(id, name));
   });
 
   it.each(names)("%s loses no finding where one explains another: all are shown or stand under one that is", (name) => {
@@ -49,11 +45,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
   });
 
   it.each(names)("%s names no folder of the machine it was recorded on", (name) => {
-    const folder = join(casesRoot, id, name);
-    const paths = readdirSync(folder, { recursive: true, encoding: "utf8" })
-      .map((file) => join(folder, file))
-      .filter((file) => statSync(file).isFile())
-      .map((file) => readFileSync(file, "utf8"))
+    const paths = [...readSections(id, name).values()]
       // The pattern is quadratic in the length of a word, so it runs only on files that can match.
       .filter((text) => text.includes("/node_modules/"))
       .flatMap((text) => text.match(/[^\s"'=]*\/node_modules\//g) ?? []);
@@ -113,7 +105,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
         engine.open((opened) => {
           for (const [probe, { parse }] of Object.entries(opened.probes(siteOf(opened, member)))) {
             if (probes[probe] === undefined || probes[probe].reason !== undefined) continue;
-            const raw = readFileSync(rawFile(join(casesRoot, id, name), member.member, probe), "utf8");
+            const raw = readResponse(id, name, member.member, probe);
             for (const at of cuts(raw.length, (recordings += 1))) parseSafely(parse, raw.slice(0, at));
           }
         });
@@ -128,8 +120,7 @@ function leavesSomething({ changes, undo }: Step): boolean {
 }
 
 function expected(engine: string, name: string): Judged | null {
-  const file = expectedFile(engine, name);
-  return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Judged) : null;
+  return readExpected(engine, name) as Judged | null;
 }
 
 const cutsPerRecording = chooseLength({ short: 16, long: 200 });

@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { engines, hostEngine } from "../../main/engine/registry";
@@ -7,7 +5,7 @@ import { siteOf } from "../../main/monitor/gather";
 import type { RedisReply } from "../../main/probe/parse/redis-reply";
 import { NotThere, ParseError } from "../../main/probe/probe";
 import { createReplyReader } from "../../main/probe/wire/redis-reply-reader";
-import { casesOf, casesRoot, rawFile, readCase } from "./case";
+import { casesOf, readCase, readResponse } from "./case";
 
 /** What a broken, foreign or malicious service puts where something else stood. */
 const odd = fc.constantFrom(
@@ -62,7 +60,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
           for (const [probe, { parse }] of Object.entries(opened.probes(siteOf(opened, member))))
             if (!recorded.has(probe) && probes[probe] !== undefined && probes[probe].reason === undefined)
               recorded.set(probe, {
-                raw: readFileSync(rawFile(join(casesRoot, id, name), member.member, probe), "utf8"),
+                raw: readResponse(id, name, member.member, probe),
                 parse,
               });
         });

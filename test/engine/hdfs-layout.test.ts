@@ -1,13 +1,12 @@
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { layoutOf } from "../../main/engine/hdfs/discovery";
 import { hdfsProbes } from "../../main/engine/hdfs/probes";
 import type { HdfsSite } from "../../main/engine/hdfs/settings";
 import { hdfs } from "../../main/engine/hdfs";
 import { parseConfiguration } from "../../main/engine/shared/hadoop/configuration";
-import { casesRoot, replay } from "./case";
+import { readResponse, replay } from "./case";
 
-const recorded = (file: string): string => readFileSync(`${casesRoot}/hdfs/healthy/${file}.out`, "utf8");
+const recorded = (member: string, probe: string): string => readResponse("hdfs", "healthy", member, probe);
 
 function siteOf(member: string, settings: Partial<HdfsSite["settings"]>): HdfsSite {
   const found = hdfs.open((opened) => replay(opened, "healthy").find(({ site }) => site.member === member)?.site);
@@ -16,10 +15,10 @@ function siteOf(member: string, settings: Partial<HdfsSite["settings"]>): HdfsSi
 }
 
 it("reads a journal that is not called as its nameservice", () => {
-  const configuration = parseConfiguration(recorded("h1:namenode/fencing").replace("8485/lab", "8485/edits"));
+  const configuration = parseConfiguration(recorded("h1:namenode", "fencing").replace("8485/lab", "8485/edits"));
   const { journal } = layoutOf(configuration);
   expect(journal).toBe("edits");
-  const answer = recorded("h1:journalnode/journal").replaceAll("Journal-lab", "Journal-edits");
+  const answer = recorded("h1:journalnode", "journal").replaceAll("Journal-lab", "Journal-edits");
   expect(hdfsProbes(siteOf("h1:journalnode", { journal })).journal?.parse(answer)).toMatchObject({ lag: 0 });
 });
 
@@ -29,7 +28,7 @@ it("does not ask the only NameNode of a cluster whether it could take over, whic
 });
 
 it("reads a DataNode that counts fewer than no blocks on a volume, as it does after the disk balancer", () => {
-  const answer = recorded("h3:datanode/dataNode").replace(/(numBlocks\\":)\d+/, "$1-2");
+  const answer = recorded("h3:datanode", "dataNode").replace(/(numBlocks\\":)\d+/, "$1-2");
   expect(answer).toContain(":-2");
   expect(hdfsProbes(siteOf("h3:datanode", {})).dataNode?.parse(answer).volumes).toHaveLength(2);
 });

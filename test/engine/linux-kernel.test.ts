@@ -1,9 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { linuxProbes, parseHostFacts, parseKernelState } from "../../main/engine/linux/probes";
-import { casesRoot, rawFile } from "./case";
+import { readResponse } from "./case";
 
 const { ask } = linuxProbes.kernel;
 const script = ask.kind === "read" ? ask.script : "";
@@ -51,7 +50,7 @@ raid 976630464 blocks super 1.2
 });
 
 it("tells how many connections the firewall tracks, where it tracks any", () => {
-  const recorded = readFileSync(rawFile(join(casesRoot, "linux", "inodes-used"), "e1", "facts"), "utf8");
+  const recorded = readResponse("linux", "inodes-used", "e1", "facts");
   expect(parseHostFacts(recorded).tracked).toBeNull();
   expect(parseHostFacts(`${recorded.trimEnd()}\ntracked 250000 262144\n`).tracked).toEqual({
     count: 250_000,

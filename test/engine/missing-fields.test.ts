@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
@@ -6,7 +6,7 @@ import type { AnyEngine } from "../../main/engine/engine";
 import { engines } from "../../main/engine/registry";
 import { readingOf } from "../../main/probe/run-probes";
 import { chooseLength } from "../setup/property-runs";
-import { casesOf, casesRoot, rawFile, replay } from "./case";
+import { casesOf, findResponse, replay } from "./case";
 import type { Parsed } from "./field-cases";
 import { assessMembers } from "./judged";
 
@@ -42,14 +42,9 @@ function removeEachField(engine: AnyEngine, name: string, words: ReadonlySet<str
     const members: Parsed[] = [...replay(opened, name)];
     const answers = members.flatMap((member) =>
       Object.entries<Parsed>(opened.probes(member.site)).flatMap(([probe, definition]) => {
-        const file = rawFile(join(casesRoot, engine.id, name), member.site.member, probe);
-        if (
-          member.readings[probe].kind !== "value" ||
-          ["read", "run"].includes(definition.ask.kind) ||
-          !existsSync(file)
-        )
+        const raw = findResponse(engine.id, name, member.site.member, probe);
+        if (member.readings[probe].kind !== "value" || ["read", "run"].includes(definition.ask.kind) || raw === null)
           return [];
-        const raw = readFileSync(file, "utf8");
         const fields = new Set(
           (raw.match(fieldPattern) ?? []).filter((field) => words.has(field) || words.has(field.replace(/^zk_/, ""))),
         );

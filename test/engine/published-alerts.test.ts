@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { fillingRules } from "../../main/assess/filling-up";
 import type { AnyEngine } from "../../main/engine/engine";
 import { engines, hostEngine } from "../../main/engine/registry";
-import { casesOf, casesRoot } from "./case";
+import { casesOf, readExpected } from "./case";
 import { changedAnswers, type Changed } from "./changed-answers";
 import { assessCase } from "./judged";
 
@@ -43,8 +43,7 @@ const shown = new Set([
   ...changedAnswers.map(({ finding }) => nameOf(finding)),
   ...all.flatMap(({ id }) =>
     casesOf(id).flatMap((name) => {
-      const file = join(casesRoot, id, name, "expected.json");
-      const expected = JSON.parse(readFileSync(file, "utf8")) as { readonly findings: readonly { code: string }[] };
+      const expected = readExpected(id, name) as { readonly findings: readonly { code: string }[] };
       return expected.findings.map(({ code }) => nameOf(code));
     }),
   ),

@@ -1,7 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { renameSync } from "node:fs";
 import { homedir, userInfo } from "node:os";
-import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Cluster } from "../../contract/inventory";
 import { systemClock } from "../../main/clock";
@@ -16,7 +14,7 @@ import type { Access } from "../../main/ssh/access";
 import { createAccess } from "../../main/ssh/pool";
 import { resolveLogin } from "../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../main/ssh/config/ssh-config";
-import { casesOf, casesRoot, previousFolder, writeCase, type RecordedCase } from "./case";
+import { casesOf, writeCase, type RecordedCase, type RecordedPoll } from "./case";
 
 /** Whether this run is to record the case: `npm run record` names those it wants, or wants all that are missing. */
 export function isWanted(engine: string, name: string): boolean {
@@ -47,16 +45,12 @@ export interface Recorder {
 export function openRecorder(sshConfigPath: string, databasePassword: string | null = null): Recorder {
   return {
     record: async (engine, cluster, name, { withPrevious, betweenLooks, ...about }) => {
-      const directory = join(casesRoot, engine.id, name);
       const eyes = openEyes(sshConfigPath, databasePassword);
       try {
-        if (withPrevious !== true) return await look(eyes, engine, cluster, directory, about);
-        // The folder of the case is made anew by the last look, so the first is kept aside until then.
-        const aside = `${directory}.${previousFolder}`;
-        await look(eyes, engine, cluster, aside, about);
+        const first = await look(eyes, engine, cluster, about);
+        if (withPrevious !== true) return writeCase(engine.id, name, first);
         await (betweenLooks?.() ?? pause(2_000));
-        await look(eyes, engine, cluster, directory, about);
-        renameSync(aside, join(directory, previousFolder));
+        writeCase(engine.id, name, await look(eyes, engine, cluster, about), first);
       } finally {
         await eyes.close();
       }
@@ -99,11 +93,10 @@ async function look(
   { access, take }: Eyes,
   engine: AnyEngine,
   { nodes, members }: Pick<Cluster, "nodes" | "members">,
-  directory: string,
   { purpose, ...about }: Omit<RecordOptions, "withPrevious" | "betweenLooks">,
-): Promise<void> {
+): Promise<RecordedPoll> {
   for (const { node, login } of nodes) access.know(node, login);
-  await engine.open(async (opened) => {
+  return engine.open(async (opened) => {
     const { members: seen, taken } = await gather({ access, take }, opened, members, null, purpose);
     const raws = new Map<string, string>();
     const recorded: RecordedCase = {
@@ -124,6 +117,6 @@ async function look(
         return { member, reachability, probes: Object.fromEntries(probes) };
       }),
     };
-    writeCase(directory, recorded, raws);
+    return { recorded, responses: raws };
   });
 }

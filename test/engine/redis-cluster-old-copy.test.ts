@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../main/engine/engine";
 import { redisClusterProbes, type RedisClusterProbes } from "../../main/engine/redis-cluster/probes";
@@ -8,7 +6,7 @@ import { redisClusterJudges } from "../../main/engine/redis-cluster/recovery/jud
 import { redisClusterSettings } from "../../main/engine/redis-cluster/settings";
 import { isEligible, snapshotCluster, type ClusterSnapshot } from "../../main/engine/redis-cluster/snapshot";
 import { parseInfo, type RedisInfo } from "../../main/probe/parse/redis-info";
-import { casesRoot, rawFile, replay } from "./case";
+import { readResponse, replay } from "./case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
 
@@ -48,7 +46,7 @@ const eligible = ({ shards, ...rest }: ClusterSnapshot): readonly boolean[] =>
  * `server.unixtime - server.repl_down_since` is told also while the latter is still 0.
  */
 function printedByOlder(linkDownSeconds: number): RedisInfo {
-  const raw = readFileSync(rawFile(join(casesRoot, "redis-cluster", "replica-never-linked"), "r5", "info"), "utf8");
+  const raw = readResponse("redis-cluster", "replica-never-linked", "r5", "info");
   const older = raw.replace(
     "master_link_down_since_seconds:-1",
     `master_link_down_since_seconds:${String(linkDownSeconds)}`,

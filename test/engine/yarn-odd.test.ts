@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../main/engine/engine";
 import { yarnHealth } from "../../main/engine/yarn/health";
@@ -18,7 +16,7 @@ import { yarnSettings } from "../../main/engine/yarn/settings";
 import { snapshotYarn, type YarnSnapshot } from "../../main/engine/yarn/snapshot";
 import { spareAmong, yarnTolerance } from "../../main/engine/yarn/tolerance";
 import { NotThere, type Reading, type Readings } from "../../main/probe/probe";
-import { casesRoot, replay } from "./case";
+import { readResponse, replay } from "./case";
 
 type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
 
@@ -201,9 +199,9 @@ it("counts how many NodeManagers may go, the largest first, and leave room for w
 });
 
 it("takes a standby that was active before for none that starts, though it no longer counts its calls", () => {
-  const file = join(casesRoot, "yarn", "healthy", "y2:resourcemanager", "resourceManager.out");
+  const response = readResponse("yarn", "healthy", "y2:resourcemanager", "resourceManager");
   // As a ResourceManager answered that had hung for a minute and gone on; its other beans are as before.
-  const text = readFileSync(file, "utf8").replaceAll("name=RpcActivityForPort", "name=Gone");
+  const text = response.replaceAll("name=RpcActivityForPort", "name=Gone");
   expect(parseResourceManager(text)).toMatchObject({ state: "standby", calls: null });
 });
 

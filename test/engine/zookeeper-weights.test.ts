@@ -1,12 +1,9 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { comparedTexts, serversIn } from "../../main/engine/zookeeper/server-lines";
-import { casesRoot } from "./case";
+import { readResponse } from "./case";
 
 describe("the weights of an ensemble whose votes are counted by groups", () => {
-  const recorded = (probe: string): string =>
-    readFileSync(join(casesRoot, "zookeeper", "weights", "z1", `${probe}.out`), "utf8");
+  const recorded = (probe: string): string => readResponse("zookeeper", "weights", "z1", probe);
   const compared = (configuration: string): readonly string[] =>
     comparedTexts(
       [recorded("conf"), configuration].map((text) => ({ servers: serversIn(text), isWhole: true, version: null })),

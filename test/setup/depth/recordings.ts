@@ -1,6 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { casesOf, casesRoot } from "../../engine/case";
+import { casesOf, readExpected } from "../../engine/case";
 import type { Judged } from "../../engine/judged";
 import type { EngineRecordings } from "./depth-table";
 
@@ -9,9 +7,8 @@ export function recordingsOf(engine: string, actions: readonly string[]): Engine
   const recorded = new Set<string>();
   for (const name of casesOf(engine)) {
     recorded.add(name);
-    const file = join(casesRoot, engine, name, "expected.json");
-    if (!existsSync(file)) continue;
-    const judged = JSON.parse(readFileSync(file, "utf8")) as Judged;
+    const judged = readExpected(engine, name) as Judged | null;
+    if (judged === null) continue;
     for (const [action, targets] of Object.entries(judged.recoveries))
       if (targets["*"] === undefined && Object.values(targets).some((objections) => objections.length === 0))
         recorded.add(withoutEngine(action));
