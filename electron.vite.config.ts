@@ -40,8 +40,8 @@ export default defineConfig({
     plugins: [withoutNativeHelpers],
     build: bundle(
       {
-        index: resolve("main/shell/index.ts"),
-        "core-process": resolve("main/core/process.ts"),
+        index: resolve("main/electron/index.ts"),
+        "core-process": resolve("main/core/ipc/process.ts"),
         cli: resolve("main/cli/index.ts"),
       },
       "main",

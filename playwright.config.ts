@@ -1,15 +1,15 @@
 import { defineConfig } from "@playwright/test";
-import { findLabSpecs } from "./test/setup/test-files";
+import { findLabSpecs } from "./tools/setup/test-files";
 
 const labSpecs = findLabSpecs().map((file) => `**/${file}`);
 
 export default defineConfig({
   testDir: "test/app",
-  globalSetup: "./test/setup/display.ts",
+  globalSetup: "./tools/setup/display.ts",
   timeout: 180_000,
   expect: { timeout: 30_000 },
   workers: 1,
-  reporter: [["list"], ["./test/setup/playwright-closing-line.ts"]],
+  reporter: [["list"], ["./tools/setup/playwright-closing-line.ts"]],
   // CI can run both projects at once, and each run empties its output directory. Vitest runs the .test.ts files of test/app.
   projects: [
     { name: "app", testMatch: "**/*.spec.ts", testIgnore: labSpecs, outputDir: "test-results/app" },

@@ -1,16 +1,12 @@
 import { defineConfig } from "vitest/config";
-import { ClosingLineReporter } from "./test/setup/closing-line-reporter";
-import { DepthReporter } from "./test/setup/depth/depth-reporter";
-import { isolatedPool } from "./test/setup/isolation/isolated-pool";
-import { LabOrder } from "./test/setup/lab-order";
-import { findLabFiles, findMockingFiles } from "./test/setup/test-files";
+import { ClosingLineReporter } from "./tools/setup/closing-line-reporter";
+import { DepthReporter } from "./tools/setup/depth/depth-reporter";
+import { isolatedPool } from "./tools/setup/isolation/isolated-pool";
+import { LabOrder } from "./tools/setup/lab-order";
+import { findLabFiles, findMockingFiles } from "./tools/setup/test-files";
 
 const labFiles = [...findLabFiles()];
-/** The engine generator's test is here because it runs the compiler and the linter, which takes as long as a third of the unit tests. */
-const serverFiles = ["ssh", "core", "lab", "probe", "app", "import", "setup/new-engine"].map(
-  (part) => `test/${part}/**/*.test.ts`,
-);
-const notUnitFiles = [...serverFiles, "test/live/**"];
+const serverFiles = ["test/integration/**/*.test.ts", "test/app/**/*.test.ts"];
 const mockingFiles = [...findMockingFiles()];
 
 /** Set while the test runner lists the scenarios. Nothing runs then, so nothing needs to be built or isolated. */
@@ -25,15 +21,15 @@ export default defineConfig({
     chaiConfig: { truncateThreshold: 2_000 },
     reporters: ["default", new DepthReporter(), new ClosingLineReporter()],
     sequence: { sequencer: LabOrder },
-    setupFiles: ["test/setup/property-runs.ts"],
+    setupFiles: ["tools/setup/property-runs.ts"],
     tags: [{ name: "core", description: "A lab scenario that CI runs on every commit." }],
     projects: [
       {
         extends: true,
         test: {
           name: "pure",
-          include: ["test/**/*.test.ts", "test/**/*.test.tsx"],
-          exclude: [...notUnitFiles, ...mockingFiles],
+          include: ["test/unit/**/*.test.{ts,tsx}"],
+          exclude: mockingFiles,
           maxWorkers: 2,
           // Most files import every engine. Sharing the modules loads them once per worker instead of once per file.
           isolate: false,
@@ -45,7 +41,6 @@ export default defineConfig({
         test: {
           name: "pure with mocks",
           include: mockingFiles,
-          exclude: notUnitFiles,
           maxWorkers: 2,
           sequence: { groupOrder: 1 },
         },
@@ -78,7 +73,7 @@ export default defineConfig({
           sequence: { groupOrder: 3 },
           ...(isListing
             ? { isolate: false }
-            : { pool: isolatedPool, globalSetup: ["test/setup/isolation/download.ts"] }),
+            : { pool: isolatedPool, globalSetup: ["tools/setup/isolation/download.ts"] }),
         },
       },
     ],

@@ -2,7 +2,7 @@
 // Packages the built app for this system into dist/: from the declared Electron and no other.
 import { execFileSync } from "node:child_process";
 import { resolve } from "node:path";
-import { declaredProgram } from "../test/setup/electron-runtime.mjs";
+import { declaredProgram } from "../tools/setup/electron-runtime.mjs";
 
 if (declaredProgram() === null) {
   console.error(

@@ -1,5 +1,5 @@
 import { contextBridge, ipcRenderer } from "electron";
-import { eventChannel, eventNames, requestChannel, requestNames } from "../contract/channel-names";
+import { eventChannel, eventNames, requestChannel, requestNames } from "../contract/ipc/channel-names";
 
 /** One function a request and one subscription an event; the view never sees an Electron object. */
 const request = Object.fromEntries(

@@ -1,4 +1,4 @@
-import type { EventName, EventPayload, Reply, RequestName, Takes } from "../contract/channels";
+import type { EventName, EventPayload, Reply, RequestName, Takes } from "../contract/ipc/channels";
 
 interface Bridge {
   readonly request: { readonly [N in RequestName]: (argument: Takes<N>) => Promise<Reply<N>> };

@@ -1,23 +1,23 @@
 import { Alert, Button, Loader, MantineProvider, Text, useMantineColorScheme } from "@mantine/core";
 import { lazy, memo, Suspense, useEffect, useRef, type ReactElement } from "react";
 import { useWords, useWordsOfStore, WordsContext } from "./i18n/words";
-import { Keys } from "./finding/keys";
-import { ContainedView } from "./parts/contained-view";
-import { QuestionDialog } from "./parts/question-dialog";
-import { UpcomingActs } from "./parts/upcoming-acts";
+import { Keys } from "./search/keys";
+import { ContainedView } from "./components/contained-view";
+import { QuestionDialog } from "./components/question-dialog";
+import { UpcomingActs } from "./components/upcoming-acts";
 import { SideBar } from "./side-bar";
 import type { Place } from "./state/place";
 import { acknowledgeDamage, useStore } from "./state/store";
 import { cssVariables, theme } from "./style/theme";
 import { FleetView } from "./views/fleet/fleet-view";
-import { AddedClusterNotices } from "./views/found-clusters-preflight";
+import { AddedClusterNotices } from "./views/add-cluster/found-clusters-preflight";
 
 // What the first page does not need is loaded when it is opened.
-const ClusterView = lazy(() => import("./views/cluster-view").then((file) => ({ default: file.ClusterView })));
-const FleetThen = lazy(() => import("./views/then/fleet-then").then((file) => ({ default: file.FleetThen })));
-const HostView = lazy(() => import("./views/host-view").then((file) => ({ default: file.HostView })));
+const ClusterView = lazy(() => import("./views/cluster/cluster-view").then((file) => ({ default: file.ClusterView })));
+const FleetThen = lazy(() => import("./views/history/fleet-then").then((file) => ({ default: file.FleetThen })));
+const HostView = lazy(() => import("./views/hosts/host-view").then((file) => ({ default: file.HostView })));
 const HostsView = lazy(() => import("./views/hosts/hosts-view").then((file) => ({ default: file.HostsView })));
-const SettingsView = lazy(() => import("./views/settings-view").then((file) => ({ default: file.SettingsView })));
+const SettingsView = lazy(() => import("./views/settings/settings-view").then((file) => ({ default: file.SettingsView })));
 
 export function App(): ReactElement {
   return (

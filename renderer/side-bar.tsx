@@ -1,10 +1,10 @@
 import { IconLayoutList, IconSearch, IconServer2, IconSettings } from "@tabler/icons-react";
 import { memo, useMemo, type ReactElement } from "react";
-import type { ClusterSummary } from "../contract/assessment";
-import { openFinder } from "./finding/keys";
+import type { ClusterSummary } from "../contract/model/assessment";
+import { openFinder } from "./search/keys";
 import { useWords } from "./i18n/words";
-import { LevelSign, useIsStale, useLevelNow } from "./parts/level-sign";
-import { useBriefAge } from "./parts/time";
+import { LevelSign, useIsStale, useLevelNow } from "./components/level-sign";
+import { useBriefAge } from "./components/time";
 import { go, useStore } from "./state/store";
 import { byEnvironment, type EnvironmentGroup } from "./views/fleet/fleet-model";
 

@@ -1,7 +1,7 @@
 // Validates a channel, and decides which of its values may be written to the channel file.
 import { z } from "zod";
-import { channelNeeds, inKeyStorage, secretFields, type Channel, type SecretField } from "../../contract/alerts";
-import { sentence, type Sentence } from "../../contract/sentence";
+import { channelNeeds, inKeyStorage, secretFields, type Channel, type SecretField } from "../../contract/model/alerts";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 
 export type SecretSource =
   | { readonly from: "env" | "file" | "credential"; readonly name: string }

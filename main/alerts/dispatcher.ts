@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Channel, ChannelStatus } from "../../contract/alerts";
-import type { Cluster } from "../../contract/inventory";
-import { sentence } from "../../contract/sentence";
+import type { Channel, ChannelStatus } from "../../contract/model/alerts";
+import type { Cluster } from "../../contract/model/inventory";
+import { sentence } from "../../contract/i18n/message";
 import { enqueue, recordDelivery, selectBatch } from "./queue";
 import { resolveSecrets, type SecretReaders } from "./secrets";
 import { services } from "./services/registry";

@@ -1,10 +1,10 @@
 // The fleet in Prometheus's text format, version 0.0.4.
-import type { ChannelStatus } from "../../contract/alerts";
-import type { Assessment, ClusterSummary } from "../../contract/assessment";
-import type { Unit } from "../../contract/figure";
-import { levelSchema, type MemberView } from "../../contract/health";
-import { isStale, levelNow } from "../../contract/level";
-import { assessStatusNow } from "../../contract/verdicts";
+import type { ChannelStatus } from "../../contract/model/alerts";
+import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
+import type { Unit } from "../../contract/model/figure";
+import { levelSchema, type MemberView } from "../../contract/model/health";
+import { isStale, levelNow } from "../../contract/logic/level";
+import { assessStatusNow } from "../../contract/logic/verdicts";
 
 export interface ClusterSample {
   readonly summary: ClusterSummary;

@@ -1,5 +1,5 @@
 // Decides what each channel sends next, and what follows from the result.
-import { sentence, type Sentence } from "../../contract/sentence";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import type { Delivery, Service } from "./services/service";
 import { updateQueue, type AlertEvent, type AlertState, type Queue } from "./state";
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { secretFields, type Channel, type SecretField } from "../../contract/alerts";
-import { sentence, type Sentence } from "../../contract/sentence";
+import { secretFields, type Channel, type SecretField } from "../../contract/model/alerts";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import { bytesOf } from "../files/plain-file";
 import { checkSecretValue, parseSource, type SecretSource } from "./channel-check";
 import { readErrorCode } from "./services/http";

@@ -1,7 +1,7 @@
 // What alerting keeps on disk. Active alerts and queues share one file, so a crash cannot mark an alert as sent without queueing it.
 import { z } from "zod";
-import { alertLevelSchema, channelStatusSchema } from "../../contract/alerts";
-import { environmentSchema } from "../../contract/inventory";
+import { alertLevelSchema, channelStatusSchema } from "../../contract/model/alerts";
+import { environmentSchema } from "../../contract/model/inventory";
 
 const alertSchema = z.object({
   /** The same from the firing of an alert to its resolution. */

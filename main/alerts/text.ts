@@ -1,6 +1,6 @@
 // Plain-text messages for people: chat and e-mail.
-import { alertLevels } from "../../contract/alerts";
-import { sentence, type Sentence } from "../../contract/sentence";
+import { alertLevels } from "../../contract/model/alerts";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import type { AlertEvent } from "./state";
 
 /** The message catalogue of the operator's language. */

@@ -1,9 +1,9 @@
 // Turns successive assessments into alerts that fire and resolve.
-import { alertLevels, type Channel } from "../../contract/alerts";
-import type { Assessment } from "../../contract/assessment";
-import { isSeenOnce, saidOf, worstFirst } from "../../contract/findings";
-import type { Finding, Subject } from "../../contract/health";
-import type { Cluster } from "../../contract/inventory";
+import { alertLevels, type Channel } from "../../contract/model/alerts";
+import type { Assessment } from "../../contract/model/assessment";
+import { isSeenOnce, saidOf, worstFirst } from "../../contract/logic/findings";
+import type { Finding, Subject } from "../../contract/model/health";
+import type { Cluster } from "../../contract/model/inventory";
 import { enqueue } from "./queue";
 import type { Wording } from "./text";
 import { createEvent, type ActiveAlert, type Alert, type AlertEvent, type AlertState } from "./state";

@@ -1,12 +1,12 @@
-import type { Assessment } from "../../contract/assessment";
-import type { Evidence } from "../../contract/figure";
-import { isSeenOnce } from "../../contract/findings";
-import { seriesId } from "../../contract/history";
-import type { Finding, FindingCode, Level, MemberView, NodeView, Subject } from "../../contract/health";
-import type { Cluster } from "../../contract/inventory";
-import { levelOf } from "../../contract/level";
-import type { RecoveryOffer } from "../../contract/recovery";
-import { sentence } from "../../contract/sentence";
+import type { Assessment } from "../../contract/model/assessment";
+import type { Evidence } from "../../contract/model/figure";
+import { isSeenOnce } from "../../contract/logic/findings";
+import { seriesId } from "../../contract/model/history";
+import type { Finding, FindingCode, Level, MemberView, NodeView, Subject } from "../../contract/model/health";
+import type { Cluster } from "../../contract/model/inventory";
+import { levelOf } from "../../contract/logic/level";
+import type { RecoveryOffer } from "../../contract/model/recovery";
+import { sentence } from "../../contract/i18n/message";
 import type {
   DoubtfulDetection,
   Engine,

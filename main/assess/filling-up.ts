@@ -1,4 +1,4 @@
-import type { DayMean } from "../../contract/history";
+import type { DayMean } from "../../contract/model/history";
 import type { Detection, HealthRule } from "../engine/engine";
 import { markedFigures, type Marked, type ShownFigures } from "./watched-figures";
 

@@ -1,5 +1,5 @@
-import type { Finding, Subject } from "../../contract/health";
-import type { Maintenance } from "../../contract/maintenance";
+import type { Finding, Subject } from "../../contract/model/health";
+import type { Maintenance } from "../../contract/model/maintenance";
 
 /** By host, where somebody works now. */
 export type InMaintenance = ReadonlyMap<string, Maintenance>;

@@ -1,5 +1,5 @@
-import type { Subject } from "../../contract/health";
-import type { Fact } from "../../contract/sentence";
+import type { Subject } from "../../contract/model/health";
+import type { Fact } from "../../contract/i18n/message";
 import type { Detection, HealthRule } from "../engine/engine";
 import { isAbove, median, most, outliers, widest, type Range } from "./usual";
 import {

@@ -1,5 +1,5 @@
-import type { DayMean } from "../../contract/history";
-import { irreplaceable, type IfGone } from "../../contract/tolerance";
+import type { DayMean } from "../../contract/model/history";
+import { irreplaceable, type IfGone } from "../../contract/model/tolerance";
 import type { HealthRule } from "../engine/engine";
 
 /** So little of a day is restarts, and no state it was in. */

@@ -1,4 +1,4 @@
-import type { HourRange } from "../../contract/history";
+import type { HourRange } from "../../contract/model/history";
 
 export interface Range {
   readonly low: number;

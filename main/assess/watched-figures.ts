@@ -1,6 +1,6 @@
-import type { Evidence, Figure } from "../../contract/figure";
-import type { NamedFigure, Subject } from "../../contract/health";
-import { seriesId } from "../../contract/history";
+import type { Evidence, Figure } from "../../contract/model/figure";
+import type { NamedFigure, Subject } from "../../contract/model/health";
+import { seriesId } from "../../contract/model/history";
 
 /** What an assessment has, and its parts before it is made. */
 export interface ShownFigures {

@@ -5,9 +5,9 @@ import {
   channelNameSchema,
   type Channel,
   type ChannelStatus,
-} from "../../contract/alerts";
-import { environments } from "../../contract/inventory";
-import { sentence } from "../../contract/sentence";
+} from "../../contract/model/alerts";
+import { environments } from "../../contract/model/inventory";
+import { sentence } from "../../contract/i18n/message";
 import { ask, chooseValue, clusterNamed, fail, refuseValue, type Context } from "./context";
 import type { CoreCommand, OptionName, Options } from "./definition";
 import { parseDurationMs } from "./duration";

@@ -1,6 +1,6 @@
-import type { Reply } from "../../contract/channels";
-import type { Plan, RunRecord } from "../../contract/recovery";
-import { sentence, type Sentence } from "../../contract/sentence";
+import type { Reply } from "../../contract/ipc/channels";
+import type { Plan, RunRecord } from "../../contract/model/recovery";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import { ask, fail, UsageError, type Context } from "./context";
 import type { OptionName, Options } from "./definition";
 import { toMessage, toOneLine } from "./output";

@@ -1,7 +1,7 @@
-import { automaticKinds, automaticModes } from "../../contract/automatic";
-import type { SettingValue } from "../../contract/inventory";
-import { sentence } from "../../contract/sentence";
-import type { MemberSetting, SettingsChange } from "../../contract/settings";
+import { automaticKinds, automaticModes } from "../../contract/model/automatic";
+import type { SettingValue } from "../../contract/model/inventory";
+import { sentence } from "../../contract/i18n/message";
+import type { MemberSetting, SettingsChange } from "../../contract/model/settings";
 import { ask, chooseValue, clusterNamed, fail, UsageError } from "./context";
 import type { CoreCommand } from "./definition";
 import { toMessage } from "./output";

@@ -1,10 +1,10 @@
 import { statSync } from "node:fs";
-import type { Question } from "../../contract/inventory";
-import type { RunRecord } from "../../contract/recovery";
-import { languageSchema, sentence } from "../../contract/sentence";
-import { spokenBy } from "../core/answer";
+import type { Question } from "../../contract/model/inventory";
+import type { RunRecord } from "../../contract/model/recovery";
+import { languageSchema, sentence } from "../../contract/i18n/message";
+import { spokenBy } from "../core/ipc/dispatch";
 import { createCore } from "../core/core";
-import type { Core } from "../core/port";
+import type { Core } from "../core/ipc/port";
 import { findNewerData } from "../store/newer-data";
 import { noKeyStorage } from "../store/secrets";
 import { ask, fail, Stop, UsageError, type CommandParts, type Output } from "./context";

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Assessment } from "../../contract/assessment";
-import type { Gives, RequestName, Takes } from "../../contract/channels";
-import { sentence, type Language, type Sentence } from "../../contract/sentence";
-import type { Core, ShellPort } from "../core/port";
+import type { Assessment } from "../../contract/model/assessment";
+import type { Gives, RequestName, Takes } from "../../contract/ipc/channels";
+import { sentence, type Language, type Sentence } from "../../contract/i18n/message";
+import type { Core, ShellPort } from "../core/ipc/port";
 import { suggest } from "./suggest";
 
 export interface CommandParts {

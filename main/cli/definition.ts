@@ -1,8 +1,8 @@
-import { alertLevels } from "../../contract/alerts";
-import { environments } from "../../contract/inventory";
-import { importFormatSchema } from "../../contract/hosts";
-import { reportFormatSchema } from "../../contract/report";
-import { languageSchema } from "../../contract/sentence";
+import { alertLevels } from "../../contract/model/alerts";
+import { environments } from "../../contract/model/inventory";
+import { importFormatSchema } from "../../contract/model/hosts";
+import { reportFormatSchema } from "../../contract/model/report";
+import { languageSchema } from "../../contract/i18n/message";
 import type { Context, Output } from "./context";
 
 export interface OptionDefinition {

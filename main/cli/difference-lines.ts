@@ -1,7 +1,7 @@
-import type { ImportPreview, ImportProblem } from "../../contract/hosts";
-import type { Login } from "../../contract/inventory";
-import { sentence, type Sentence } from "../../contract/sentence";
-import { visible } from "../../contract/visible";
+import type { ImportPreview, ImportProblem } from "../../contract/model/hosts";
+import type { Login } from "../../contract/model/inventory";
+import { sentence, type Sentence } from "../../contract/i18n/message";
+import { visible } from "../../contract/logic/visible";
 
 type Tell = (one: Sentence) => string;
 

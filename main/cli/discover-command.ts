@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
-import type { AddressHosts, Discovery, DiscoveryProgress, MemberChange, ServiceAccess } from "../../contract/inventory";
-import { sentence } from "../../contract/sentence";
+import type { AddressHosts, Discovery, DiscoveryProgress, MemberChange, ServiceAccess } from "../../contract/model/inventory";
+import { sentence } from "../../contract/i18n/message";
 import { ask, clusterNamed, fail, type Context } from "./context";
 import type { CoreCommand, Options } from "./definition";
 import { toMessage } from "./output";

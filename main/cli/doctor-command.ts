@@ -1,5 +1,5 @@
-import { countByStatus, groupBlockers, listWorkingTargets, type PreflightRecovery } from "../../contract/preflight";
-import { sentence } from "../../contract/sentence";
+import { countByStatus, groupBlockers, listWorkingTargets, type PreflightRecovery } from "../../contract/model/preflight";
+import { sentence } from "../../contract/i18n/message";
 import { ask, clusterNamed, type Context } from "./context";
 import type { CoreCommand } from "./definition";
 import { toMessage } from "./output";

@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
-import { columnMeanings, importFormatSchema, type ColumnChoice, type ImportProblem } from "../../contract/hosts";
-import { loginSchema, type Login, type LoginChange, type Transport } from "../../contract/inventory";
-import { sentence } from "../../contract/sentence";
-import { visible } from "../../contract/visible";
+import { columnMeanings, importFormatSchema, type ColumnChoice, type ImportProblem } from "../../contract/model/hosts";
+import { loginSchema, type Login, type LoginChange, type Transport } from "../../contract/model/inventory";
+import { sentence } from "../../contract/i18n/message";
+import { visible } from "../../contract/logic/visible";
 import { ask, chooseValue, refuseValue, clusterNamed, fail, Stop, type Context } from "./context";
 import type { CoreCommand } from "./definition";
 import { describeReading, differenceLines } from "./difference-lines";

@@ -1,7 +1,7 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { createShellDesk } from "../core/ask-shell";
-import type { ToCore } from "../core/link";
+import { createShellDesk } from "../core/ipc/ask-shell";
+import type { ToCore } from "../core/ipc/link";
 import { allowsColour, openErrorOutput, openInput, trapSignals } from "./terminal";
 import { version } from "../../package.json";
 

@@ -1,5 +1,5 @@
-import { ifHostStops, verdictOf, type Verdict } from "../../contract/host-stop";
-import { sentence } from "../../contract/sentence";
+import { ifHostStops, verdictOf, type Verdict } from "../../contract/logic/host-stop";
+import { sentence } from "../../contract/i18n/message";
 import { ask, assessed, fail, UsageError } from "./context";
 import type { CoreCommand } from "./definition";
 import { parseDurationMs } from "./duration";

@@ -1,7 +1,7 @@
-import type { Level } from "../../contract/health";
-import { say } from "../../contract/say";
-import type { Language, Sentence } from "../../contract/sentence";
-import { visible } from "../../contract/visible";
+import type { Level } from "../../contract/model/health";
+import { say } from "../../contract/i18n/format-message";
+import type { Language, Sentence } from "../../contract/i18n/message";
+import { visible } from "../../contract/logic/visible";
 import { catalogues } from "../core/catalogue";
 import type { CommandParts, Output } from "./context";
 

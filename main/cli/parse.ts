@@ -1,5 +1,5 @@
 import { Command, CommanderError, Option } from "commander";
-import { sentence, type Sentence } from "../../contract/sentence";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import { UsageError, type Output } from "./context";
 import {
   globalOptions,

@@ -1,7 +1,7 @@
-import type { Answer, Question } from "../../contract/inventory";
-import { sentence, type Sentence } from "../../contract/sentence";
-import { namesOf } from "../core/kept-secrets";
-import type { Core } from "../core/port";
+import type { Answer, Question } from "../../contract/model/inventory";
+import { sentence, type Sentence } from "../../contract/i18n/message";
+import { namesOf } from "../core/credentials/kept-secrets";
+import type { Core } from "../core/ipc/port";
 import type { Input, Output } from "./context";
 import { toOneLine } from "./output";
 

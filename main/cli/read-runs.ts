@@ -1,8 +1,8 @@
-import type { RunRecord } from "../../contract/recovery";
-import { sentence, type Sentence } from "../../contract/sentence";
-import { byHandOf, restingOf, undoObstacle } from "../recovery/guards";
-import { isUnsettled } from "../recovery/run-state";
-import { interrupted } from "../recovery/settle";
+import type { RunRecord } from "../../contract/model/recovery";
+import { sentence, type Sentence } from "../../contract/i18n/message";
+import { byHandOf, restingOf, undoObstacle } from "../recovery/plan/guards";
+import { isUnsettled } from "../recovery/journal/run-state";
+import { interrupted } from "../recovery/execute/settle";
 import { ask, fail, type Context } from "./context";
 import { isJournalInUse } from "./remote-core";
 import { shortenId } from "./run-text";

@@ -1,6 +1,6 @@
-import type { Assessment } from "../../contract/assessment";
-import type { RecoveryOffer } from "../../contract/recovery";
-import { sentence, type Sentence } from "../../contract/sentence";
+import type { Assessment } from "../../contract/model/assessment";
+import type { RecoveryOffer } from "../../contract/model/recovery";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import { approvalOptions, approvePlan, checkApprovalOptions, refuse, requireJournal } from "./approve-plan";
 import { assessed, fail, refuseValue, UsageError, type Context } from "./context";
 import type { CoreCommand, Options } from "./definition";

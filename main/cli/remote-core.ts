@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import type { EventName, Failure, Reply, RequestName, Takes } from "../../contract/channels";
-import { sentence } from "../../contract/sentence";
+import type { EventName, Failure, Reply, RequestName, Takes } from "../../contract/ipc/channels";
+import { sentence } from "../../contract/i18n/message";
 import {
   controlFile,
   controlFileSchema,
@@ -12,8 +12,8 @@ import {
   parseJson,
   receiveLines,
   sendLine,
-} from "../core/control-protocol";
-import type { Core, CoreListener } from "../core/port";
+} from "../core/ipc/control-protocol";
+import type { Core, CoreListener } from "../core/ipc/port";
 import { isLockHeld } from "../store/lock";
 
 /** A process takes the journal lock a moment before its socket is ready. */

@@ -1,8 +1,8 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { reportFormatSchema, type ReportFormat } from "../../contract/report";
-import { sentence } from "../../contract/sentence";
+import { reportFormatSchema, type ReportFormat } from "../../contract/model/report";
+import { sentence } from "../../contract/i18n/message";
 import { ask, assessed, chooseValue, UsageError, type Context } from "./context";
 import type { CoreCommand } from "./definition";
 import { parseDurationMs } from "./duration";

@@ -1,8 +1,8 @@
-import type { Level } from "../../contract/health";
-import type { Plan, PlanStep, RunRecord, RunState, RunStep } from "../../contract/recovery";
-import { sentence, type Code, type Sentence } from "../../contract/sentence";
-import { turnsLeftBy } from "../../contract/turns";
-import { isUnsettled } from "../recovery/run-state";
+import type { Level } from "../../contract/model/health";
+import type { Plan, PlanStep, RunRecord, RunState, RunStep } from "../../contract/model/recovery";
+import { sentence, type Code, type Sentence } from "../../contract/i18n/message";
+import { turnsLeftBy } from "../../contract/logic/turns";
+import { isUnsettled } from "../recovery/journal/run-state";
 import { joined, type Output } from "./context";
 import { hasMessage, toMessage } from "./output";
 

@@ -1,7 +1,7 @@
-import { formatUnit } from "../../contract/format";
-import type { RunRecord } from "../../contract/recovery";
-import { sentence } from "../../contract/sentence";
-import { isUndoing } from "../recovery/run-state";
+import { formatUnit } from "../../contract/i18n/format";
+import type { RunRecord } from "../../contract/model/recovery";
+import { sentence } from "../../contract/i18n/message";
+import { isUndoing } from "../recovery/journal/run-state";
 import { approvalOptions, approvePlan, checkApprovalOptions, chooseExitCode, requireJournal } from "./approve-plan";
 import { ask, clusterNamed, refuseValue, type Context } from "./context";
 import type { CoreCommand } from "./definition";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../contract/sentence";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 
 /** "Did you mean …?" with the candidates closest to a mistyped word; empty if none is close. */
 export function suggest(typed: string, candidates: readonly string[]): readonly Sentence[] {

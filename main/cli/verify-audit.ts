@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
-import { sentence } from "../../contract/sentence";
+import { sentence } from "../../contract/i18n/message";
 import { currentFormat } from "../files/format-version";
-import { verifyJournal } from "../recovery/journal-parts";
+import { verifyJournal } from "../recovery/journal/journal-parts";
 import { readLogFormat } from "../store/newer-data";
 import { NewerFormatError } from "../store/store-error";
 import { fail } from "./context";

@@ -1,4 +1,4 @@
-import type { Catalogue, Language } from "../../contract/sentence";
+import type { Catalogue, Language } from "../../contract/i18n/message";
 import alertsEn from "../alerts/messages.en.json";
 import alertsZh from "../alerts/messages.zh-CN.json";
 import assessEn from "../assess/messages.en.json";

@@ -1,10 +1,10 @@
-import type { ClusterSummary } from "../../contract/assessment";
-import type { Cluster } from "../../contract/inventory";
-import { withImported } from "./imports";
-import { muteAt } from "./mutes";
-import { keptLogins } from "./logins";
+import type { ClusterSummary } from "../../contract/model/assessment";
+import type { Cluster } from "../../contract/model/inventory";
+import { withImported } from "./handlers/imports";
+import { muteAt } from "./handlers/mutes";
+import { keptLogins } from "./credentials/logins";
 import { createRows } from "./summary";
-import type { HandlerParts } from "./handler-parts";
+import type { HandlerParts } from "./handlers/handler-parts";
 
 export interface Fleet {
   /** Makes a cluster's hosts known and begins to read it. */

@@ -1,4 +1,4 @@
-import type { ClusterSummary } from "../../contract/assessment";
+import type { ClusterSummary } from "../../contract/model/assessment";
 import type { Monitor } from "../monitor/monitor";
 import type { Runner } from "../recovery/runner";
 import type { LinkState } from "../ssh/access";

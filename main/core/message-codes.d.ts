@@ -70,6 +70,6 @@ type OfEngines = typeof cassandra &
   Under<"redis-cluster" | "redis-replication" | "redis-sentinel", typeof redisServer>;
 
 // A code without words, or one that is put together wrongly, does not compile.
-declare module "../../contract/sentence" {
+declare module "../../contract/i18n/message" {
   interface Messages extends OfParts, OfEngines {}
 }

@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { importedHostSchema, type ImportedHost } from "../../contract/hosts";
-import { clusterSchema, type Cluster } from "../../contract/inventory";
-import { muteSchema, type Mute } from "../../contract/mutes";
-import { maintenanceSchema, type Maintenance } from "../../contract/maintenance";
-import { preferencesSchema, standardPreferences } from "../../contract/preferences";
-import { reportedSchema, type Reported } from "../../contract/report";
+import { importedHostSchema, type ImportedHost } from "../../contract/model/hosts";
+import { clusterSchema, type Cluster } from "../../contract/model/inventory";
+import { muteSchema, type Mute } from "../../contract/model/mutes";
+import { maintenanceSchema, type Maintenance } from "../../contract/model/maintenance";
+import { preferencesSchema, standardPreferences } from "../../contract/model/preferences";
+import { reportedSchema, type Reported } from "../../contract/model/report";
 import { createDamageLog, type DamageLog } from "../store/damage-log";
 import { markDirectory } from "../store/directory-format";
 import { checkFile, directoryMarker, findNewerData } from "../store/newer-data";
@@ -15,7 +15,7 @@ import { createPast } from "../store/past";
 import { openDocument } from "../store/durable-file";
 import type { Clock } from "../clock";
 import type { DamageCare } from "../store/durable-file";
-import type { HandlerParts } from "./handler-parts";
+import type { HandlerParts } from "./handlers/handler-parts";
 
 /** About three thousand whole series; more of them reach less far back. */
 const historyMaxBytes = 512 * 2 ** 20;

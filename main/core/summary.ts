@@ -1,12 +1,12 @@
-import { actsFor } from "../../contract/acts";
-import type { Assessment, ClusterSummary } from "../../contract/assessment";
-import { readNumber } from "../../contract/balance-limits";
-import { chainUnder, worstFirst } from "../../contract/findings";
-import type { Cluster } from "../../contract/inventory";
-import { levelOf } from "../../contract/level";
-import type { Mute } from "../../contract/mutes";
-import { irreplaceable } from "../../contract/tolerance";
-import { assessStatus } from "../../contract/verdicts";
+import { actsFor } from "../../contract/logic/acts";
+import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
+import { readNumber } from "../../contract/logic/balance-limits";
+import { chainUnder, worstFirst } from "../../contract/logic/findings";
+import type { Cluster } from "../../contract/model/inventory";
+import { levelOf } from "../../contract/logic/level";
+import type { Mute } from "../../contract/model/mutes";
+import { irreplaceable } from "../../contract/model/tolerance";
+import { assessStatus } from "../../contract/logic/verdicts";
 
 /** A down cluster's card tells this many of the things that follow from its worst finding. */
 const mostConsequences = 3;

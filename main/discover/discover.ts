@@ -1,5 +1,5 @@
-import type { Discovery, Login, Node } from "../../contract/inventory";
-import { sentence, type Sentence } from "../../contract/sentence";
+import type { Discovery, Login, Node } from "../../contract/model/inventory";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import { groupClusters } from "./group";
 import { resolveNames } from "./host";
 import { hasAddress, matchKnownHosts } from "./match-address";

@@ -1,4 +1,4 @@
-import type { DiscoveredCluster, Member, Node } from "../../contract/inventory";
+import type { DiscoveredCluster, Member, Node } from "../../contract/model/inventory";
 import type { Discovered } from "../engine/engine";
 import type { Walk } from "./walk";
 

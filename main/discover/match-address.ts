@@ -1,5 +1,5 @@
-import type { KnownHost, Login } from "../../contract/inventory";
-import { sentence } from "../../contract/sentence";
+import type { KnownHost, Login } from "../../contract/model/inventory";
+import { sentence } from "../../contract/i18n/message";
 import { chooseTarget, connect, type Connected, type DiscoverParts, type Walk } from "./walk";
 
 type Named = Pick<KnownHost, "alias" | "hostName">;

@@ -1,5 +1,5 @@
-import type { Cluster, DiscoveredCluster, Member, MemberChange, SettingValue } from "../../contract/inventory";
-import { sentence, type Sentence } from "../../contract/sentence";
+import type { Cluster, DiscoveredCluster, Member, MemberChange, SettingValue } from "../../contract/model/inventory";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import { makeUniqueName } from "./group";
 
 export interface Merged {

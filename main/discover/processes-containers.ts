@@ -1,4 +1,4 @@
-import type { Sentence } from "../../contract/sentence";
+import type { Sentence } from "../../contract/i18n/message";
 import { describeMissingRights, runIfAllowed } from "../engine/shared/control/host-access";
 import { runtimeCommand } from "../engine/shared/control/container";
 import { inspectCommand, parseInspection, type Inspection } from "../engine/shared/control/inspect-container";

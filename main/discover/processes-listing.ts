@@ -1,4 +1,4 @@
-import { redact } from "../../contract/redact";
+import { redact } from "../../contract/logic/redact";
 import { parseProcessTable, processTableScript, type ProcessRow } from "../engine/shared/control/process-table";
 
 /** Variables that describe a login session or a service manager, not the server. */

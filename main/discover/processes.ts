@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../contract/sentence";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import type { HostProcess } from "../engine/engine";
 import { hasSucceeded, runElevated, runIfAllowed } from "../engine/shared/control/host-access";
 import { showUnit } from "../engine/shared/control/systemd";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../contract/sentence";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import type { NodeAccess } from "../ssh/access";
 
 /** Program names only, because arguments may hold secrets. Kernel threads have no command line. State 0A is LISTEN. */

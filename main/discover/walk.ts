@@ -1,5 +1,5 @@
-import type { AddressHosts, KnownHost, Login, Node } from "../../contract/inventory";
-import { sentence, type Sentence } from "../../contract/sentence";
+import type { AddressHosts, KnownHost, Login, Node } from "../../contract/model/inventory";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import type { AnyEngine, DiscoveryAsk, Discovered } from "../engine/engine";
 import type { NodeAccess } from "../ssh/access";
 import { lookAtHost, type Host } from "./host";

@@ -1,13 +1,13 @@
-import type { AutomaticKind } from "../../contract/automatic";
-import type { Balance } from "../../contract/balance";
-import type { Consistency } from "../../contract/consistency";
-import type { EvidenceId, Figure } from "../../contract/figure";
-import type { FindingCode, Level, NamedFigure, Reachability, Subject } from "../../contract/health";
-import type { Member, ServiceAccess, SettingValue } from "../../contract/inventory";
-import type { Risk } from "../../contract/recovery";
-import { sentence, type Catalogue, type Code, type Fact, type Language, type Sentence } from "../../contract/sentence";
-import type { IfGone, Tolerance } from "../../contract/tolerance";
-import type { Drawing } from "../../contract/topology";
+import type { AutomaticKind } from "../../contract/model/automatic";
+import type { Balance } from "../../contract/model/balance";
+import type { Consistency } from "../../contract/model/consistency";
+import type { EvidenceId, Figure } from "../../contract/model/figure";
+import type { FindingCode, Level, NamedFigure, Reachability, Subject } from "../../contract/model/health";
+import type { Member, ServiceAccess, SettingValue } from "../../contract/model/inventory";
+import type { Risk } from "../../contract/model/recovery";
+import { sentence, type Catalogue, type Code, type Fact, type Language, type Sentence } from "../../contract/i18n/message";
+import type { IfGone, Tolerance } from "../../contract/model/tolerance";
+import type { Drawing } from "../../contract/model/topology";
 import type {
   Call,
   HadoopCall,

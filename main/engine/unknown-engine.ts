@@ -1,4 +1,4 @@
-import { sentence } from "../../contract/sentence";
+import { sentence } from "../../contract/i18n/message";
 import { defineEngine, checkBy, type AnyEngine, type MemberReadings, type SettingFields } from "./engine";
 import { missing } from "./shared/figure-of";
 

@@ -1,6 +1,6 @@
-import type { Code } from "../../contract/sentence";
-import type { ImportedHost, ImportProblem } from "../../contract/hosts";
-import { loginSchema, type Login } from "../../contract/inventory";
+import type { Code } from "../../contract/i18n/message";
+import type { ImportedHost, ImportProblem } from "../../contract/model/hosts";
+import { loginSchema, type Login } from "../../contract/model/inventory";
 import { createLookup, type FolderVariables, type Inventory } from "./ansible-inventory";
 import type { Value, Variables } from "./ansible-value";
 import { namesOf, problem, type FoundHosts, type Position } from "./found";

@@ -1,5 +1,5 @@
-import type { ImportProblem } from "../../contract/hosts";
-import type { Fact, Code } from "../../contract/sentence";
+import type { ImportProblem } from "../../contract/model/hosts";
+import type { Fact, Code } from "../../contract/i18n/message";
 import type { Value, Variables } from "./ansible-value";
 import { problem, type Position } from "./found";
 import {

@@ -1,5 +1,5 @@
-import type { GoneHost, HostChange, ImportedHost, ImportPreview } from "../../contract/hosts";
-import { sentence } from "../../contract/sentence";
+import type { GoneHost, HostChange, ImportedHost, ImportPreview } from "../../contract/model/hosts";
+import { sentence } from "../../contract/i18n/message";
 import type { FoundHosts } from "./found";
 
 export type HostDifference = Pick<ImportPreview, "added" | "changed" | "gone" | "unchangedCount">;

@@ -1,5 +1,5 @@
 import { parse } from "csv-parse/sync";
-import type { ColumnChoice, ImportProblem } from "../../contract/hosts";
+import type { ColumnChoice, ImportProblem } from "../../contract/model/hosts";
 import { problem, type FoundHosts } from "./found";
 import { countHeadings, maxRowsBeforeHeadings } from "./table-columns";
 import { maxHostRows, readTable, type Row } from "./table-hosts";

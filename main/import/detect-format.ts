@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { basename, extname } from "node:path";
-import type { ImportFormat } from "../../contract/hosts";
+import type { ImportFormat } from "../../contract/model/hosts";
 import { parseAddress } from "./address";
 import { detectSeparator } from "./csv-hosts";
 import { splitNodeSets } from "./node-set";

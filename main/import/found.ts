@@ -1,5 +1,5 @@
-import type { ImportColumn, ImportedHost, ImportProblem } from "../../contract/hosts";
-import { sentence, type Fact, type Code } from "../../contract/sentence";
+import type { ImportColumn, ImportedHost, ImportProblem } from "../../contract/model/hosts";
+import { sentence, type Fact, type Code } from "../../contract/i18n/message";
 
 /** Where something stands in a file; lines are counted from 1. */
 export interface Position {

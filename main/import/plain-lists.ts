@@ -1,6 +1,6 @@
 // Host lists without columns: pssh and pdsh lists, /etc/hosts, and ClusterShell's groups.
 import { isIP } from "node:net";
-import type { ImportedHost, ImportProblem } from "../../contract/hosts";
+import type { ImportedHost, ImportProblem } from "../../contract/model/hosts";
 import { isHostAddress, parseAddress } from "./address";
 import { loginFrom } from "./ansible-hosts";
 import { problem, type FoundHosts, type Position } from "./found";

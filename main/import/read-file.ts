@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import type { ImportProblem } from "../../contract/hosts";
+import type { ImportProblem } from "../../contract/model/hosts";
 import { readPlainFile } from "../files/plain-file";
 import { decodeText, type Decoded } from "./decode";
 import { problem } from "./found";

@@ -1,5 +1,5 @@
 import { basename, resolve } from "node:path";
-import type { ColumnChoice, ImportFormat, ImportProblem } from "../../contract/hosts";
+import type { ColumnChoice, ImportFormat, ImportProblem } from "../../contract/model/hosts";
 import { readAnsibleConfig } from "./ansible-config";
 import { readCsvHosts } from "./csv-hosts";
 import { detectFormat } from "./detect-format";

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import type { ImportedHost, ImportFormat, ImportProblem } from "../../contract/hosts";
+import type { ImportedHost, ImportFormat, ImportProblem } from "../../contract/model/hosts";
 import { configFor, type AnsibleConfig } from "./ansible-config";
 import { readAnsibleList, readAnsibleToml } from "./ansible-groups";
 import { ansibleHosts } from "./ansible-hosts";

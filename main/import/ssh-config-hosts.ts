@@ -1,5 +1,5 @@
-import type { KnownHost } from "../../contract/inventory";
-import type { Sentence } from "../../contract/sentence";
+import type { KnownHost } from "../../contract/model/inventory";
+import type { Sentence } from "../../contract/i18n/message";
 import { namesOf, problem, type FoundHosts } from "./found";
 
 /** What the ssh_config in use says. */

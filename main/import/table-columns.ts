@@ -1,6 +1,6 @@
 // Decides what the columns of a table mean.
 import { isIP } from "node:net";
-import type { ColumnChoice, ColumnMeaning } from "../../contract/hosts";
+import type { ColumnChoice, ColumnMeaning } from "../../contract/model/hosts";
 import { normalizeCell, parseAddress } from "./address";
 
 /** `host`: either the name or the address, whichever no other column holds. */

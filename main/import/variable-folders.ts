@@ -1,7 +1,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { extname, join } from "node:path";
 import { isSeq } from "yaml";
-import type { ImportProblem } from "../../contract/hosts";
+import type { ImportProblem } from "../../contract/model/hosts";
 import { inTurn } from "../files/file-turns";
 import { readPlainFile } from "../files/plain-file";
 import type { FolderVariables } from "./ansible-inventory";

@@ -1,4 +1,4 @@
-import type { ColumnChoice } from "../../contract/hosts";
+import type { ColumnChoice } from "../../contract/model/hosts";
 import { nothingRead, problem, type FoundHosts } from "./found";
 import { findHeadingRow } from "./table-columns";
 import { readTable, type Row } from "./table-hosts";

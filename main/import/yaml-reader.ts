@@ -9,7 +9,7 @@ import {
   type ErrorCode,
   type Node,
 } from "yaml";
-import type { ImportProblem } from "../../contract/hosts";
+import type { ImportProblem } from "../../contract/model/hosts";
 import type { Value } from "./ansible-value";
 import { problem, type Position } from "./found";
 import type { Budget } from "./too-much";

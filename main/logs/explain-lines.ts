@@ -1,4 +1,4 @@
-import type { HostZone, LogLine } from "../../contract/logs";
+import type { HostZone, LogLine } from "../../contract/model/logs";
 import type { EngineLogs, LogSource, SettingFields } from "../engine/engine";
 import { momentOf } from "./host-zone";
 

@@ -1,4 +1,4 @@
-import type { HostZone } from "../../contract/logs";
+import type { HostZone } from "../../contract/model/logs";
 import type { Command } from "../ssh/access";
 
 const hourMs = 3_600_000;

@@ -1,4 +1,4 @@
-import type { LogLine } from "../../contract/logs";
+import type { LogLine } from "../../contract/model/logs";
 import type { LogSource } from "../engine/engine";
 import { journalAround, sliceOf, type LogAsk, type Slice } from "./log-asks";
 

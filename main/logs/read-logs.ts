@@ -1,7 +1,7 @@
-import type { Takes } from "../../contract/channels";
-import { mostFollowedLines, type HostZone, type LogCursor, type LogLine, type Logs } from "../../contract/logs";
-import type { Member } from "../../contract/inventory";
-import { sentence, type Sentence } from "../../contract/sentence";
+import type { Takes } from "../../contract/ipc/channels";
+import { mostFollowedLines, type HostZone, type LogCursor, type LogLine, type Logs } from "../../contract/model/logs";
+import type { Member } from "../../contract/model/inventory";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import type { AnyEngine, EngineLogs, LogSource, SettingFields, Site } from "../engine/engine";
 import type { Access, NodeAccess } from "../ssh/access";
 import { problemOf, SshError } from "../ssh/ssh-error";

@@ -1,7 +1,7 @@
-import type { EvidenceId } from "../../contract/figure";
-import type { Reachability } from "../../contract/health";
-import type { Member } from "../../contract/inventory";
-import { sentence } from "../../contract/sentence";
+import type { EvidenceId } from "../../contract/model/figure";
+import type { Reachability } from "../../contract/model/health";
+import type { Member } from "../../contract/model/inventory";
+import { sentence } from "../../contract/i18n/message";
 import {
   applyOperatorCommands,
   type Engine,

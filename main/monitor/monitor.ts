@@ -1,8 +1,8 @@
-import type { Assessment } from "../../contract/assessment";
-import type { EvidenceDetail, EvidenceId } from "../../contract/figure";
-import { wantsAnotherLook } from "../../contract/findings";
-import type { Level } from "../../contract/health";
-import type { Cluster } from "../../contract/inventory";
+import type { Assessment } from "../../contract/model/assessment";
+import type { EvidenceDetail, EvidenceId } from "../../contract/model/figure";
+import { wantsAnotherLook } from "../../contract/logic/findings";
+import type { Level } from "../../contract/model/health";
+import type { Cluster } from "../../contract/model/inventory";
 import { assess } from "../assess/assess";
 import type { InMaintenance } from "../assess/maintenance";
 import { withReadings, type LastReadings, type ShownFigures } from "../assess/watched-figures";

@@ -2,7 +2,7 @@ import { fillingFigures, type PastDays } from "../assess/filling-up";
 import type { Before } from "../assess/odd-figures";
 import { usualAt } from "../assess/usual";
 import { listThroughput, watchedFigures, type ShownFigures } from "../assess/watched-figures";
-import { seriesId, type HourRange } from "../../contract/history";
+import { seriesId, type HourRange } from "../../contract/model/history";
 import type { Clock } from "../clock";
 
 /** A trend of days does not change sooner, and what is usual an hour before and after is usual now. */

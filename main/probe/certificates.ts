@@ -1,4 +1,4 @@
-import { certificateSchema, type Certificate } from "../../contract/certificates";
+import { certificateSchema, type Certificate } from "../../contract/model/certificates";
 import {
   ParseError,
   type CertificateCall,

@@ -1,6 +1,6 @@
-import type { Certificate } from "../../contract/certificates";
-import type { Evidence, EvidenceId } from "../../contract/figure";
-import type { Sentence } from "../../contract/sentence";
+import type { Certificate } from "../../contract/model/certificates";
+import type { Evidence, EvidenceId } from "../../contract/model/figure";
+import type { Sentence } from "../../contract/i18n/message";
 import type { Command, DialTarget } from "../ssh/access";
 import type { KafkaRequest, Wanted } from "./wire/kafka/codec";
 

@@ -1,5 +1,5 @@
-import type { Evidence, EvidenceId } from "../../contract/figure";
-import { sentence, type Code, type Sentence } from "../../contract/sentence";
+import type { Evidence, EvidenceId } from "../../contract/model/figure";
+import { sentence, type Code, type Sentence } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
 import type { Ending, Limits, NodeAccess } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";

@@ -1,4 +1,4 @@
-import { sentence, type Fact, type Sentence } from "../../contract/sentence";
+import { sentence, type Fact, type Sentence } from "../../contract/i18n/message";
 
 /** Each kind has one message `wire/<kind>`. */
 export const wireErrorKinds = [

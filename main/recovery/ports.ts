@@ -1,6 +1,6 @@
-import type { Cluster } from "../../contract/inventory";
-import type { PlanStep } from "../../contract/recovery";
-import type { Sentence } from "../../contract/sentence";
+import type { Cluster } from "../../contract/model/inventory";
+import type { PlanStep } from "../../contract/model/recovery";
+import type { Sentence } from "../../contract/i18n/message";
 import type { Effect, Engine, SettingFields } from "../engine/engine";
 import type { Probes } from "../probe/probe";
 

@@ -1,4 +1,4 @@
-import type { Sentence } from "../../contract/sentence";
+import type { Sentence } from "../../contract/i18n/message";
 
 export type RecoveryErrorKind = "refused" | "not-found" | "journal" | "in-use";
 

@@ -1,17 +1,17 @@
-import type { Cluster } from "../../contract/inventory";
-import type { Plan, PlanAnswer, RunRecord } from "../../contract/recovery";
-import { sentence, type Sentence } from "../../contract/sentence";
-import { freshDraft, refuseUnconfirmed, refuseUnrecorded, type Confirmed, type Kept } from "./approval";
-import { executeRun, takeBackLeft } from "./execute-run";
-import { leftMidway, recentOn, restingOf } from "./guards";
-import { clusterOfRun, createDoubts, type DoubtParts } from "./in-doubt";
-import type { LiveRun, Work } from "./live-run";
-import { draftPlan, draftUndo, restOf, runsADay, type Draft, type PlanningParts, type Wish } from "./planning";
+import type { Cluster } from "../../contract/model/inventory";
+import type { Plan, PlanAnswer, RunRecord } from "../../contract/model/recovery";
+import { sentence, type Sentence } from "../../contract/i18n/message";
+import { freshDraft, refuseUnconfirmed, refuseUnrecorded, type Confirmed, type Kept } from "./plan/approval";
+import { executeRun, takeBackLeft } from "./execute/execute-run";
+import { leftMidway, recentOn, restingOf } from "./plan/guards";
+import { clusterOfRun, createDoubts, type DoubtParts } from "./execute/in-doubt";
+import type { LiveRun, Work } from "./execute/live-run";
+import { draftPlan, draftUndo, restOf, runsADay, type Draft, type PlanningParts, type Wish } from "./plan/planning";
 import type { Lease, LeaseHolder, Leases } from "./ports";
 import { RecoveryError } from "./recovery-error";
-import { openRunBook, type RunBookParts } from "./run-book";
-import { act, recordOf, withUndo, type Approval, type Signer } from "./run-record";
-import { stillAtWork, unsentSkipped, wasSent } from "./run-state";
+import { openRunBook, type RunBookParts } from "./journal/run-book";
+import { act, recordOf, withUndo, type Approval, type Signer } from "./journal/run-record";
+import { stillAtWork, unsentSkipped, wasSent } from "./journal/run-state";
 
 export interface RunnerParts extends PlanningParts, RunBookParts, DoubtParts, Signer {
   /** The name of this machine, for people at others. */

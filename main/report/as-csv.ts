@@ -1,8 +1,8 @@
-import type { Figure } from "../../contract/figure";
-import type { NamedFigure } from "../../contract/health";
-import type { Report } from "../../contract/report";
-import { wordsOf } from "../../contract/say";
-import type { Catalogue } from "../../contract/sentence";
+import type { Figure } from "../../contract/model/figure";
+import type { NamedFigure } from "../../contract/model/health";
+import type { Report } from "../../contract/model/report";
+import { wordsOf } from "../../contract/i18n/format-message";
+import type { Catalogue } from "../../contract/i18n/message";
 import { frontOf, type Row } from "./front";
 import { wordsFor } from "./front-words";
 

@@ -1,6 +1,6 @@
-import type { Report } from "../../contract/report";
-import type { Catalogue, Code } from "../../contract/sentence";
-import { visible } from "../../contract/visible";
+import type { Report } from "../../contract/model/report";
+import type { Catalogue, Code } from "../../contract/i18n/message";
+import { visible } from "../../contract/logic/visible";
 import { frontOf, type Row } from "./front";
 
 /** The first page as Markdown, for a ticket, a wiki or a chat. */

@@ -1,15 +1,15 @@
-import type { Assessment } from "../../contract/assessment";
-import type { EvidenceDetail } from "../../contract/figure";
-import type { Cluster } from "../../contract/inventory";
-import { isStale, levelNow } from "../../contract/level";
-import type { Mute } from "../../contract/mutes";
-import type { Past } from "../../contract/past";
-import { periodOf } from "../../contract/period";
-import type { RunRecord } from "../../contract/recovery";
-import type { Report } from "../../contract/report";
-import { sentence, type Language, type Sentence } from "../../contract/sentence";
-import { redactAll } from "../../contract/redact";
-import { assessStatusNow } from "../../contract/verdicts";
+import type { Assessment } from "../../contract/model/assessment";
+import type { EvidenceDetail } from "../../contract/model/figure";
+import type { Cluster } from "../../contract/model/inventory";
+import { isStale, levelNow } from "../../contract/logic/level";
+import type { Mute } from "../../contract/model/mutes";
+import type { Past } from "../../contract/model/past";
+import { periodOf } from "../../contract/model/period";
+import type { RunRecord } from "../../contract/model/recovery";
+import type { Report } from "../../contract/model/report";
+import { sentence, type Language, type Sentence } from "../../contract/i18n/message";
+import { redactAll } from "../../contract/logic/redact";
+import { assessStatusNow } from "../../contract/logic/verdicts";
 
 export interface ReportParts {
   readonly cluster: Cluster;

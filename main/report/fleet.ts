@@ -1,9 +1,9 @@
-import type { Level } from "../../contract/health";
-import { bySeverity, levelOf } from "../../contract/level";
-import { isMostlyUnwatched, levelOfPeriod } from "../../contract/period";
-import type { Report } from "../../contract/report";
-import { say } from "../../contract/say";
-import { sentence, type Catalogue, type Code, type Fact } from "../../contract/sentence";
+import type { Level } from "../../contract/model/health";
+import { bySeverity, levelOf } from "../../contract/logic/level";
+import { isMostlyUnwatched, levelOfPeriod } from "../../contract/model/period";
+import type { Report } from "../../contract/model/report";
+import { say } from "../../contract/i18n/format-message";
+import { sentence, type Catalogue, type Code, type Fact } from "../../contract/i18n/message";
 import { frontAsHtml } from "./front-as-html";
 import { frontOf, sumCriticalMs, type Front } from "./front";
 import { lengthOf } from "./front-words";

@@ -1,5 +1,5 @@
-import type { Level } from "../../contract/health";
-import { sentence } from "../../contract/sentence";
+import type { Level } from "../../contract/model/health";
+import { sentence } from "../../contract/i18n/message";
 import type { Front, Row } from "./front";
 import { escape, marks, type Page } from "./html-page";
 import type { ToDo } from "./outlook";

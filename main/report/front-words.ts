@@ -1,10 +1,10 @@
-import { saidOf } from "../../contract/findings";
-import { formatUnit } from "../../contract/format";
-import type { Finding } from "../../contract/health";
-import type { RunRecord } from "../../contract/recovery";
-import type { Report } from "../../contract/report";
-import { say, wordsOf } from "../../contract/say";
-import { sentence, type Catalogue, type Code, type Fact, type Language, type Sentence } from "../../contract/sentence";
+import { saidOf } from "../../contract/logic/findings";
+import { formatUnit } from "../../contract/i18n/format";
+import type { Finding } from "../../contract/model/health";
+import type { RunRecord } from "../../contract/model/recovery";
+import type { Report } from "../../contract/model/report";
+import { say, wordsOf } from "../../contract/i18n/format-message";
+import { sentence, type Catalogue, type Code, type Fact, type Language, type Sentence } from "../../contract/i18n/message";
 
 export interface FrontWords {
   readonly said: (one: Sentence) => string;

@@ -1,9 +1,9 @@
-import type { Level } from "../../contract/health";
-import { levelOf } from "../../contract/level";
-import { isMostlyUnwatched, levelOfPeriod, type Incident, type Period } from "../../contract/period";
-import type { Report } from "../../contract/report";
-import type { Catalogue, Code } from "../../contract/sentence";
-import { judgeBalance, judgeConsistency, type Verdict } from "../../contract/verdicts";
+import type { Level } from "../../contract/model/health";
+import { levelOf } from "../../contract/logic/level";
+import { isMostlyUnwatched, levelOfPeriod, type Incident, type Period } from "../../contract/model/period";
+import type { Report } from "../../contract/model/report";
+import type { Catalogue, Code } from "../../contract/i18n/message";
+import { judgeBalance, judgeConsistency, type Verdict } from "../../contract/logic/verdicts";
 import { orDash, wordsFor, type FrontWords } from "./front-words";
 import { decisionsIn, risksIn, type ToDo } from "./outlook";
 

@@ -1,11 +1,11 @@
-import type { Figure } from "../../contract/figure";
-import { saidOf } from "../../contract/findings";
-import { formatUnit } from "../../contract/format";
-import type { Finding, Level } from "../../contract/health";
-import type { Report } from "../../contract/report";
-import { say, wordsOf } from "../../contract/say";
-import type { Catalogue, Language, Sentence } from "../../contract/sentence";
-import { visible } from "../../contract/visible";
+import type { Figure } from "../../contract/model/figure";
+import { saidOf } from "../../contract/logic/findings";
+import { formatUnit } from "../../contract/i18n/format";
+import type { Finding, Level } from "../../contract/model/health";
+import type { Report } from "../../contract/model/report";
+import { say, wordsOf } from "../../contract/i18n/format-message";
+import type { Catalogue, Language, Sentence } from "../../contract/i18n/message";
+import { visible } from "../../contract/logic/visible";
 import { reportStyle } from "./style";
 
 export const marks: Readonly<Record<Level, string>> = {

@@ -1,7 +1,7 @@
-import { actsFor } from "../../contract/acts";
-import { worstFirst } from "../../contract/findings";
-import type { Report } from "../../contract/report";
-import { judgeBalance } from "../../contract/verdicts";
+import { actsFor } from "../../contract/logic/acts";
+import { worstFirst } from "../../contract/logic/findings";
+import type { Report } from "../../contract/model/report";
+import { judgeBalance } from "../../contract/logic/verdicts";
 import type { FrontWords } from "./front-words";
 
 export interface ToDo {

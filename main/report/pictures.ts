@@ -1,10 +1,10 @@
-import type { Balance } from "../../contract/balance";
-import { computeLimits, findOutliers, readNumber } from "../../contract/balance-limits";
-import { formatUnit } from "../../contract/format";
-import type { Level } from "../../contract/health";
-import type { Stretch } from "../../contract/past";
-import { sentence } from "../../contract/sentence";
-import { topologyOf } from "../../contract/topology-of";
+import type { Balance } from "../../contract/model/balance";
+import { computeLimits, findOutliers, readNumber } from "../../contract/logic/balance-limits";
+import { formatUnit } from "../../contract/i18n/format";
+import type { Level } from "../../contract/model/health";
+import type { Stretch } from "../../contract/model/past";
+import { sentence } from "../../contract/i18n/message";
+import { topologyOf } from "../../contract/logic/topology-of";
 import { escape, marks, type Page } from "./html-page";
 
 const width = 680;

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import type { Report } from "../../contract/report";
+import type { Report } from "../../contract/model/report";
 
 /** Accounts that every installation has tell nothing of whose it is. */
 const common = new Set([

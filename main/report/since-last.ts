@@ -1,6 +1,6 @@
-import type { Assessment } from "../../contract/assessment";
-import type { Report, Reported } from "../../contract/report";
-import { sentence, type Sentence } from "../../contract/sentence";
+import type { Assessment } from "../../contract/model/assessment";
+import type { Report, Reported } from "../../contract/model/report";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 
 /** Whoever saves a report in three formats has made one. */
 const oneSittingMs = 15 * 60_000;

@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
-import type { Login } from "../../contract/inventory";
-import type { Sentence } from "../../contract/sentence";
+import type { Login } from "../../contract/model/inventory";
+import type { Sentence } from "../../contract/i18n/message";
 import type { ResolvedLogin } from "./config/resolved-login";
 
 /** A command as an argument list. It is quoted in one place (`quote.ts`), never glued together. */

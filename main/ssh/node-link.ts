@@ -1,5 +1,5 @@
 import type { Duplex } from "node:stream";
-import type { Sentence } from "../../contract/sentence";
+import type { Sentence } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
 import type { Command, DurableState, LeaseAsk, LeaseState, Limits, LinkState, NodeAccess, Output } from "./access";
 import { createBackoff } from "./backoff";

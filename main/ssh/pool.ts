@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import type { Login } from "../../contract/inventory";
+import type { Login } from "../../contract/model/inventory";
 import type { Clock } from "../clock";
 import { createLine } from "../line";
 import type { Access, LinkState, NodeAccess } from "./access";

@@ -1,4 +1,4 @@
-import type { Answer, Question } from "../../contract/inventory";
+import type { Answer, Question } from "../../contract/model/inventory";
 
 type WithoutId<Q> = Q extends Question ? Omit<Q, "questionId"> : never;
 

@@ -1,6 +1,6 @@
 import type { Duplex, Readable } from "node:stream";
-import type { Login } from "../../contract/inventory";
-import { sentence, type Fact, type Sentence } from "../../contract/sentence";
+import type { Login } from "../../contract/model/inventory";
+import { sentence, type Fact, type Sentence } from "../../contract/i18n/message";
 import type { DialTarget } from "./access";
 import type { ResolvedLogin, SystemSshNeed } from "./config/resolved-login";
 import { SshError } from "./ssh-error";

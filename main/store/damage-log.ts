@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import type { Damage } from "../../contract/damage";
-import { sentence, type Code } from "../../contract/sentence";
+import type { Damage } from "../../contract/model/damage";
+import { sentence, type Code } from "../../contract/i18n/message";
 import type { NewerFormatError } from "./store-error";
 
 /** What stands in for a damaged file. `missing`: the file was gone, and its backup stands in. */

@@ -1,5 +1,5 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, statSync } from "node:fs";
-import { redactAll } from "../../contract/redact";
+import { redactAll } from "../../contract/logic/redact";
 import { currentFormat } from "../files/format-version";
 
 /** What the core did, a line of JSON each, for a person who looks for the cause of a fault. Off unless a person wants it. */

@@ -1,7 +1,7 @@
-import type { Assessment } from "../../contract/assessment";
-import type { Figure } from "../../contract/figure";
-import { levelPlaces, seriesId } from "../../contract/history";
-import { listClusterMetrics } from "../../contract/metrics";
+import type { Assessment } from "../../contract/model/assessment";
+import type { Figure } from "../../contract/model/figure";
+import { levelPlaces, seriesId } from "../../contract/model/history";
+import { listClusterMetrics } from "../../contract/logic/metrics";
 
 /** Every number of an assessment by its series. What is missing is left out, so that it becomes a gap. */
 export function figuresOf(assessment: Assessment): ReadonlyMap<string, number> {

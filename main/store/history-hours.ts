@@ -1,5 +1,5 @@
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
-import type { HourRange } from "../../contract/history";
+import type { HourRange } from "../../contract/model/history";
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
 /** Beside the rings of `history.ts`, in the same table. */

@@ -1,8 +1,8 @@
 import { setImmediate as pause } from "node:timers/promises";
 import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
-import type { Assessment } from "../../contract/assessment";
-import type { DayMean, History, HistoryPoint, HourRange } from "../../contract/history";
-import { sentence, type Sentence } from "../../contract/sentence";
+import type { Assessment } from "../../contract/model/assessment";
+import type { DayMean, History, HistoryPoint, HourRange } from "../../contract/model/history";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import { figuresOf } from "./history-figures";
 import { hoursIn } from "./history-hours";
 import { roomIn } from "./history-room";

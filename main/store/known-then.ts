@@ -1,8 +1,8 @@
 import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
-import { assessmentSchema, type Assessment } from "../../contract/assessment";
-import { sentence, type Sentence } from "../../contract/sentence";
+import { assessmentSchema, type Assessment } from "../../contract/model/assessment";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import { openSqlite, refuseIfUpgraded, usedBytes } from "./sqlite-file";
 
 /** What was known of every cluster at many moments, whole: a past moment is shown by the same pages as now. */

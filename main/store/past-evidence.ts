@@ -1,7 +1,7 @@
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
-import { evidenceDetailSchema, type EvidenceDetail, type EvidenceId } from "../../contract/figure";
-import { bySeverity } from "../../contract/level";
-import { redactAll } from "../../contract/redact";
+import { evidenceDetailSchema, type EvidenceDetail, type EvidenceId } from "../../contract/model/figure";
+import { bySeverity } from "../../contract/logic/level";
+import { redactAll } from "../../contract/logic/redact";
 import type { EpisodeRow } from "./past-watch";
 
 /** An answer with which a finding began. */

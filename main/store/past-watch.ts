@@ -1,8 +1,8 @@
-import type { Assessment } from "../../contract/assessment";
-import { isSeenOnce } from "../../contract/findings";
-import { mostEvidence, type Finding } from "../../contract/health";
-import type { LogLine } from "../../contract/logs";
-import type { Told } from "../../contract/past";
+import type { Assessment } from "../../contract/model/assessment";
+import { isSeenOnce } from "../../contract/logic/findings";
+import { mostEvidence, type Finding } from "../../contract/model/health";
+import type { LogLine } from "../../contract/model/logs";
+import type { Told } from "../../contract/model/past";
 
 /** A time in which a cluster was read again and again, and what is so of it now. */
 export interface Watch {

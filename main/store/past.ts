@@ -1,9 +1,9 @@
 import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
-import type { Assessment } from "../../contract/assessment";
-import type { EvidenceDetail, EvidenceId } from "../../contract/figure";
-import type { LogLine } from "../../contract/logs";
-import { toldSchema, type Episode, type Past, type Stretch } from "../../contract/past";
-import { sentence, type Sentence } from "../../contract/sentence";
+import type { Assessment } from "../../contract/model/assessment";
+import type { EvidenceDetail, EvidenceId } from "../../contract/model/figure";
+import type { LogLine } from "../../contract/model/logs";
+import { toldSchema, type Episode, type Past, type Stretch } from "../../contract/model/past";
+import { sentence, type Sentence } from "../../contract/i18n/message";
 import {
   evidenceAt,
   evidenceLayout,

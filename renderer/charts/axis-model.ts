@@ -1,6 +1,6 @@
-import type { Unit } from "../../contract/figure";
-import { formatUnit, numberFormat } from "../../contract/format";
-import type { Language } from "../../contract/sentence";
+import type { Unit } from "../../contract/model/figure";
+import { formatUnit, numberFormat } from "../../contract/i18n/format";
+import type { Language } from "../../contract/i18n/message";
 
 const durationStepsMs = [
   1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_200, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400,

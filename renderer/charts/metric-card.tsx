@@ -1,10 +1,10 @@
 import { lazy, memo, Suspense, useMemo, useState, type ReactElement } from "react";
-import type { Assessment } from "../../contract/assessment";
-import type { Metric } from "../../contract/metrics";
+import type { Assessment } from "../../contract/model/assessment";
+import type { Metric } from "../../contract/logic/metrics";
 import { useWords } from "../i18n/words";
-import { useThen } from "../parts/clock";
-import { wholeSpan } from "../parts/history-model";
-import { useHistory } from "../parts/use-history";
+import { useThen } from "../state/clock";
+import { wholeSpan } from "./history-model";
+import { useHistory } from "../state/use-history";
 import { go } from "../state/store";
 import { levelSeries, type ChartSpec } from "./series-model";
 import { useOpenLogs } from "./shared";

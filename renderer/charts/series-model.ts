@@ -1,8 +1,8 @@
-import { readNumber } from "../../contract/balance-limits";
-import type { Unit } from "../../contract/figure";
-import { seriesId, type History, type HistoryPoint } from "../../contract/history";
-import type { Metric } from "../../contract/metrics";
-import { gapsOf, type Span } from "../parts/history-model";
+import { readNumber } from "../../contract/logic/balance-limits";
+import type { Unit } from "../../contract/model/figure";
+import { seriesId, type History, type HistoryPoint } from "../../contract/model/history";
+import type { Metric } from "../../contract/logic/metrics";
+import { gapsOf, type Span } from "./history-model";
 
 export const levelSeries = seriesId({ kind: "level" });
 /** The number of colours, and about as many lines as a reader can follow. */

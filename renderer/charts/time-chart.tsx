@@ -10,12 +10,12 @@ import {
   XAxis,
   YAxis,
 } from "recharts";
-import { formatUnit } from "../../contract/format";
-import type { Level } from "../../contract/health";
-import type { History } from "../../contract/history";
+import { formatUnit } from "../../contract/i18n/format";
+import type { Level } from "../../contract/model/health";
+import type { History } from "../../contract/model/history";
 import { useWords } from "../i18n/words";
-import type { Span } from "../parts/history-model";
-import { clockTime } from "../parts/time-model";
+import type { Span } from "./history-model";
+import { clockTime } from "./time-model";
 import { tickText, ticksOf } from "../views/cluster/timeline-model";
 import { chooseTicks, formatShort, includeLimit } from "./axis-model";
 import { buildRows, findGaps, findPoints, indexUsualRange, type ChartRow, type ChartSpec } from "./series-model";

@@ -1,6 +1,6 @@
 import { useMemo } from "react";
-import type { Assessment } from "../../contract/assessment";
-import type { Metric } from "../../contract/metrics";
+import type { Assessment } from "../../contract/model/assessment";
+import type { Metric } from "../../contract/logic/metrics";
 import { useUnchanged } from "../state/use-unchanged";
 import { rankSubjects, specifyChart, type ChartSpec } from "./series-model";
 

@@ -1,9 +1,9 @@
 import { memo, useMemo, type ReactElement } from "react";
 import { Brush, Line, LineChart } from "recharts";
-import type { History } from "../../contract/history";
+import type { History } from "../../contract/model/history";
 import { useWords } from "../i18n/words";
-import type { Span } from "../parts/history-model";
-import { clockTime } from "../parts/time-model";
+import type { Span } from "./history-model";
+import { clockTime } from "./time-model";
 import { buildRows, type ChartRow, type ChartSpec } from "./series-model";
 import { plotMargin } from "./shared";
 

@@ -1,5 +1,5 @@
-import { saidOf } from "../../contract/findings";
-import type { Happening } from "../../contract/story";
+import { saidOf } from "../../contract/logic/findings";
+import type { Happening } from "../../contract/logic/story";
 import { useActWords } from "./act-words";
 import { useWords } from "./words";
 

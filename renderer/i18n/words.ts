@@ -1,9 +1,9 @@
 import { createContext, useContext } from "react";
-import type { Figure } from "../../contract/figure";
-import { formatUnit } from "../../contract/format";
-import { say, wordsOf } from "../../contract/say";
-import type { Catalogue, Fact, Language, Sentence } from "../../contract/sentence";
-import { visible } from "../../contract/visible";
+import type { Figure } from "../../contract/model/figure";
+import { formatUnit } from "../../contract/i18n/format";
+import { say, wordsOf } from "../../contract/i18n/format-message";
+import type { Catalogue, Fact, Language, Sentence } from "../../contract/i18n/message";
+import { visible } from "../../contract/logic/visible";
 import { useStore } from "../state/store";
 import en from "./en.json";
 import zhCN from "./zh-CN.json";

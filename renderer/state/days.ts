@@ -1,8 +1,8 @@
 import { useEffect } from "react";
 import { create } from "zustand";
-import { seriesId } from "../../contract/history";
+import { seriesId } from "../../contract/model/history";
 import { request } from "../api";
-import { levelSpans, type LevelSpan, type Span } from "../parts/history-model";
+import { levelSpans, type LevelSpan, type Span } from "../charts/history-model";
 
 /** How a cluster's level went over the last day; between two spans nothing was read. */
 export interface Day {

@@ -1,4 +1,4 @@
-import { clusterSummarySchema, type ClusterSummary } from "../../contract/assessment";
+import { clusterSummarySchema, type ClusterSummary } from "../../contract/model/assessment";
 
 const keptSchema = clusterSummarySchema
   .pick({ clusterId: true, level: true, worstFinding: true, takenAt: true })

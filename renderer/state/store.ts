@@ -1,14 +1,14 @@
 import { create } from "zustand";
-import type { Assessment, ClusterSummary } from "../../contract/assessment";
-import type { Upcoming } from "../../contract/automatic";
-import type { Gives } from "../../contract/channels";
-import type { Damage } from "../../contract/damage";
-import type { Question } from "../../contract/inventory";
-import type { Maintenance } from "../../contract/maintenance";
-import { standardPreferences, type Preferences } from "../../contract/preferences";
-import type { ReportFormat } from "../../contract/report";
-import type { RunRecord } from "../../contract/recovery";
-import type { Catalogue, Sentence } from "../../contract/sentence";
+import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
+import type { Upcoming } from "../../contract/model/automatic";
+import type { Gives } from "../../contract/ipc/channels";
+import type { Damage } from "../../contract/model/damage";
+import type { Question } from "../../contract/model/inventory";
+import type { Maintenance } from "../../contract/model/maintenance";
+import { standardPreferences, type Preferences } from "../../contract/model/preferences";
+import type { ReportFormat } from "../../contract/model/report";
+import type { RunRecord } from "../../contract/model/recovery";
+import type { Catalogue, Sentence } from "../../contract/i18n/message";
 import { listen, request } from "../api";
 import { lastKnownOf, withLastKnown } from "./last-known";
 import { keepPlace, onReturn, renamePlace, type Place } from "./place";
@@ -134,7 +134,7 @@ export async function begin(): Promise<void> {
   listen("cluster:wanted", ({ clusterId }) => go({ kind: "cluster", clusterId, page: "overview" }));
   listen("alarm:raised", ({ kind }) => {
     if (useStore.getState().preferences.sounds !== true) return;
-    void import("../parts/alarm-sound").then(({ sound }) => sound(kind));
+    void import("./alarm-sound").then(({ sound }) => sound(kind));
   });
   listen("core:state", ({ state }) => {
     useStore.setState({ isCoreRunning: state === "running" });

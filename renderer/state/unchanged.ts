@@ -1,4 +1,4 @@
-import type { ClusterSummary } from "../../contract/assessment";
+import type { ClusterSummary } from "../../contract/model/assessment";
 
 /** The rows of the fleet page by cluster id, in the order in which clusters were added. */
 export type Fleet = ReadonlyMap<string, ClusterSummary>;

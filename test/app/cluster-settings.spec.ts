@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
-import type { Cluster } from "../../contract/inventory";
+import type { Cluster } from "../../contract/model/inventory";
 import { accessibilityProblems } from "./accessibility";
 import { launchApp, picture, type Launched } from "./launch";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
 import { accessibilityProblems } from "./accessibility";
 import { launchApp, picture, type Launched } from "./launch";
 

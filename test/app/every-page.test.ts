@@ -2,9 +2,9 @@ import type { Page } from "@playwright/test";
 import { expect, it } from "vitest";
 import { engines } from "../../main/engine/registry";
 import { pages, type Place } from "../../renderer/state/place";
-import { nowMs } from "../gallery/moment";
-import { frameAt, inGallery } from "../gallery/open-gallery";
-import { fleetAround, type Wish } from "../gallery/recorded-core";
+import { nowMs } from "../../tools/gallery/moment";
+import { frameAt, inGallery } from "../../tools/gallery/open-gallery";
+import { fleetAround, type Wish } from "../../tools/gallery/recorded-core";
 import { accessibilityProblems } from "./accessibility";
 
 const down = "postgresql/primary-killed";

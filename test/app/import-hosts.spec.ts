@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import iconv from "iconv-lite";
-import type { Cluster } from "../../contract/inventory";
+import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
-import { openJournal } from "../../main/recovery/journal";
-import { world } from "../recovery/world";
+import { openJournal } from "../../main/recovery/journal/journal";
+import { world } from "../unit/recovery/world";
 import { launchApp, type Launched } from "./launch";
 import { looked } from "./look";
 

@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { _electron, chromium, type ElectronApplication, type Page } from "@playwright/test";
-import { electronProgram } from "../setup/electron-runtime.mjs";
+import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 
 export interface Launched {
   readonly app: ElectronApplication;

@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { expect, test } from "@playwright/test";
-import type { Assessment } from "../../contract/assessment";
-import { eventChannel, requestNames, type EventName } from "../../contract/channel-names";
-import { electronProgram } from "../setup/electron-runtime.mjs";
+import type { Assessment } from "../../contract/model/assessment";
+import { eventChannel, requestNames, type EventName } from "../../contract/ipc/channel-names";
+import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 import { accessibilityProblems } from "./accessibility";
 import { launchApp, picture, type Launched } from "./launch";
 

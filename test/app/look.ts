@@ -1,5 +1,5 @@
 import { expect, type Page } from "@playwright/test";
-import type { Preferences } from "../../contract/preferences";
+import type { Preferences } from "../../contract/model/preferences";
 import { accessibilityProblems, faded } from "./accessibility";
 import { picture } from "./launch";
 

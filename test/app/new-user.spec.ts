@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
-import { recover } from "../demo/walk";
+import { recover } from "../../tools/demo/walk";
 import { installDebian, installInDocker, killServer, type Installed } from "../live/installations/postgresql-site";
 import { startSite, whyNoSite, type Site } from "../live/installations/site";
 import { accessibilityProblems } from "./accessibility";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { currentFormat } from "../../main/files/format-version";
-import { electronProgram } from "../setup/electron-runtime.mjs";
+import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 
 for (const command of [[], ["list"]])
   test(`the app's program, started with [${command.join()}], names newer data and leaves it byte-identical`, async () => {

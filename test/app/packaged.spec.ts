@@ -17,7 +17,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { listPackage } from "@electron/asar";
 import { attachTo, type Attached } from "./launch";
-import { declaredConfiguration, fusesOf, packageForTest } from "../setup/package-for-test";
+import { declaredConfiguration, fusesOf, packageForTest } from "../../tools/setup/package-for-test";
 
 test.describe.configure({ mode: "serial" });
 

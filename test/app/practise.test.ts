@@ -1,8 +1,8 @@
 import { expect } from "@playwright/test";
 import { beforeAll, it } from "vitest";
-import { withPractice } from "../demo/open-practice";
-import { whyNoLab } from "../lab/start-lab";
-import { provideDisplay } from "../setup/display";
+import { withPractice } from "../../tools/demo/open-practice";
+import { whyNoLab } from "../../tools/lab/start-lab";
+import { provideDisplay } from "../../tools/setup/display";
 import { accessibilityProblems } from "./accessibility";
 import { picture } from "./launch";
 

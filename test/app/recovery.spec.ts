@@ -2,9 +2,9 @@ import { expect, test } from "@playwright/test";
 import { accessibilityProblems } from "./accessibility";
 import { tabTo } from "./keyboard";
 import { picture } from "./launch";
-import type { EmbeddedCluster } from "../lab/embedded/embedded-cluster";
-import { serverOf } from "../lab/embedded/postmaster";
-import { idsOf } from "../lab/embedded/room";
+import type { EmbeddedCluster } from "../../tools/lab/embedded/embedded-cluster";
+import { serverOf } from "../../tools/lab/embedded/postmaster";
+import { idsOf } from "../../tools/lab/embedded/room";
 import { addDemo, oneWorld } from "./world";
 
 const patient = { timeout: 90_000 };

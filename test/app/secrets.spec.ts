@@ -3,10 +3,10 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
-import { freePort } from "../lab/free-port";
-import { startKeyring, whyNoKeyring, type Keyring } from "../lab/keyring";
-import { startSshd, type Sshd } from "../lab/sshd";
-import { electronProgram } from "../setup/electron-runtime.mjs";
+import { freePort } from "../../tools/lab/free-port";
+import { startKeyring, whyNoKeyring, type Keyring } from "../../tools/lab/keyring";
+import { startSshd, type Sshd } from "../../tools/lab/sshd";
+import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 import { accessibilityProblems } from "./accessibility";
 import { attachTo, launchApp, picture, type Attached } from "./launch";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
-import type { Cluster } from "../../contract/inventory";
+import type { Cluster } from "../../contract/model/inventory";
 import { picture } from "./launch";
 import { looked } from "./look";
 import { oneWorld, openDemo } from "./world";

@@ -1,12 +1,12 @@
 import type { Page } from "@playwright/test";
 import { expect as expectPage } from "@playwright/test";
 import { expect, it } from "vitest";
-import type { Assessment } from "../../contract/assessment";
+import type { Assessment } from "../../contract/model/assessment";
 import { summaryOf } from "../../main/core/summary";
 import type { Page as Tab } from "../../renderer/state/place";
-import { nowMs } from "../gallery/moment";
-import { frameAt, inGallery } from "../gallery/open-gallery";
-import { assessmentOfCase, clusterOfCase } from "../gallery/recorded-fleet";
+import { nowMs } from "../../tools/gallery/moment";
+import { frameAt, inGallery } from "../../tools/gallery/open-gallery";
+import { assessmentOfCase, clusterOfCase } from "../../tools/gallery/recorded-fleet";
 import { accessibilityProblems } from "./accessibility";
 
 const see = expectPage.configure({ timeout: 60_000 });

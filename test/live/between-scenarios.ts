@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach } from "vitest";
-import type { Lab } from "../lab/start-lab";
-import type { Console } from "./console";
+import type { Lab } from "../../tools/lab/start-lab";
+import type { Console } from "../../tools/lab/console";
 
 interface SharedCluster {
   /** Starts the lab and opens the console on it. */

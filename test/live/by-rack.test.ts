@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { RunRecord } from "../../contract/recovery";
-import { askCassandra } from "../lab/cassandra-client";
-import { whyNoLab } from "../lab/start-lab";
-import { outcome } from "./console";
+import type { RunRecord } from "../../contract/model/recovery";
+import { askCassandra } from "../../tools/lab/cassandra-client";
+import { whyNoLab } from "../../tools/lab/start-lab";
+import { outcome } from "../../tools/lab/console";
 import { kafkaAdmin } from "./kafka-admin";
 import { ownCluster } from "./own-cluster";
 

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cassandra } from "../../main/engine/cassandra";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
 import { figureIn, LiveRing, own } from "./cassandra-ring";
-import { openConsole, outcome, type Console } from "./console";
+import { openConsole, outcome, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 
 const why = whyNoLab("cassandra-4");

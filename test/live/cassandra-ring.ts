@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Assessment } from "../../contract/assessment";
+import type { Assessment } from "../../contract/model/assessment";
 import { numberOf } from "../../main/engine/shared/figure-of";
-import { askCassandra } from "../lab/cassandra-client";
-import { makeAuthority, type IssuedFiles } from "../lab/certificates";
-import type { Lab } from "../lab/start-lab";
-import { mendAll, verdict, type Console } from "./console";
+import { askCassandra } from "../../tools/lab/cassandra-client";
+import { makeAuthority, type IssuedFiles } from "../../tools/lab/certificates";
+import type { Lab } from "../../tools/lab/start-lab";
+import { mendAll, verdict, type Console } from "../../tools/lab/console";
 
 export const configuration = "/opt/cassandra/conf/cassandra.yaml";
 /** A node reads its logs and joins before it serves, and a JVM on a busy machine takes its time. */

@@ -1,13 +1,13 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { actsFor } from "../../contract/acts";
-import type { Assessment } from "../../contract/assessment";
+import { actsFor } from "../../contract/logic/acts";
+import type { Assessment } from "../../contract/model/assessment";
 import { cassandra } from "../../main/engine/cassandra";
-import { offered } from "../engine/altered";
-import type { IssuedFiles } from "../lab/certificates";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { offered } from "../support/altered";
+import type { IssuedFiles } from "../../tools/lab/certificates";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
 import { backWithinMs, configuration, figureIn, has, isWell, LiveRing, own, rowsIn } from "./cassandra-ring";
-import { openConsole, outcome, type Console } from "./console";
+import { openConsole, outcome, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 
 /** `EVENKEEL_CASSANDRA=4.1` has all of it done to that version. */

@@ -1,10 +1,10 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import type { Assessment } from "../../contract/assessment";
+import type { Assessment } from "../../contract/model/assessment";
 import { etcd } from "../../main/engine/etcd";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
+import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 import { watchTakeover } from "./why-takeover";
 

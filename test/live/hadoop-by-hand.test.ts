@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hdfs } from "../../main/engine/hdfs";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
-import { openConsole, outcome, verdict, type Console } from "./console";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 
 const why = whyNoLab("hdfs-by-hand", "cassandra-single");

@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { kafka } from "../../main/engine/kafka";
-import { offered } from "../engine/altered";
+import { offered } from "../support/altered";
 
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
-import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { factsOf, has, isServed, kafkaAdmin, leader } from "./kafka-admin";
 import { recordCaseOf } from "./record-case";
 

@@ -1,11 +1,11 @@
 import { connect } from "node:net";
 import { expect } from "vitest";
-import type { Assessment } from "../../contract/assessment";
+import type { Assessment } from "../../contract/model/assessment";
 import { parseEnds } from "../../main/engine/kafka/group-answers";
 import type { Fields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
 import { openSession } from "../../main/probe/wire/kafka/session";
-import type { Lab } from "../lab/start-lab";
-import { verdict } from "./console";
+import type { Lab } from "../../tools/lab/start-lab";
+import { verdict } from "../../tools/lab/console";
 
 export interface Assignment {
   readonly topic: string;

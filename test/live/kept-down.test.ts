@@ -1,9 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import type { Assessment } from "../../contract/assessment";
-import { untilSays } from "../lab/clusters/cluster-recipe";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
-import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
+import type { Assessment } from "../../contract/model/assessment";
+import { untilSays } from "../../tools/lab/clusters/cluster-recipe";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 
 const why = whyNoLab();
 const redis = "redis-server";

@@ -1,7 +1,7 @@
 import { onTestFinished } from "vitest";
-import type { Assessment } from "../../contract/assessment";
-import { startLab, type Lab } from "../lab/start-lab";
-import { openConsole, targetsOf, type Console } from "./console";
+import type { Assessment } from "../../contract/model/assessment";
+import { startLab, type Lab } from "../../tools/lab/start-lab";
+import { openConsole, targetsOf, type Console } from "../../tools/lab/console";
 
 interface Wish {
   readonly recipe?: string;

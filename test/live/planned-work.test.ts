@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import type { Assessment } from "../../contract/assessment";
-import type { RunRecord } from "../../contract/recovery";
-import { password, subjects } from "../drill/subjects";
-import { firstProcess } from "../lab/hosts/host";
-import { whyNoLab, type Lab } from "../lab/start-lab";
-import { outcome, targetsOf, type Console } from "./console";
+import type { Assessment } from "../../contract/model/assessment";
+import type { RunRecord } from "../../contract/model/recovery";
+import { password, subjects } from "../../tools/drill/subjects";
+import { firstProcess } from "../../tools/lab/hosts/host";
+import { whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { outcome, targetsOf, type Console } from "../../tools/lab/console";
 import { ownCluster, runsOfUnits } from "./own-cluster";
 import { writeMany } from "./redis-writer";
 

@@ -1,12 +1,12 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import type { Assessment } from "../../contract/assessment";
-import type { RunRecord } from "../../contract/recovery";
+import type { Assessment } from "../../contract/model/assessment";
+import type { RunRecord } from "../../contract/model/recovery";
 import { postgresql } from "../../main/engine/postgresql";
-import { isWanted, openRecorder } from "../engine/recorder";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { isWanted, openRecorder } from "../../tools/record/recorder";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
+import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 
 const why = whyNoLab();
 const all = ["p1", "p2", "p3"];

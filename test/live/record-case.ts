@@ -1,7 +1,7 @@
 import type { AnyEngine } from "../../main/engine/engine";
-import { isWanted, openRecorder, type RecordOptions } from "../engine/recorder";
-import type { Lab } from "../lab/start-lab";
-import type { Console } from "./console";
+import { isWanted, openRecorder, type RecordOptions } from "../../tools/record/recorder";
+import type { Lab } from "../../tools/lab/start-lab";
+import type { Console } from "../../tools/lab/console";
 
 /** Records what a cluster of the lab answers now as the case of that name, where `npm run record` wants it. */
 export type RecordCase = (

@@ -1,4 +1,4 @@
-import type { Lab } from "../lab/start-lab";
+import type { Lab } from "../../tools/lab/start-lab";
 
 /** Appends numbered entries on every server that accepts them, so that writes to a second master are counted too. */
 const client = `

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { Assessment } from "../../contract/assessment";
+import type { Assessment } from "../../contract/model/assessment";
 import { redisReplication } from "../../main/engine/redis-replication";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, targetsOf, verdict, type Console } from "./console";
+import { mendAll, openConsole, outcome, targetsOf, verdict, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 import { startLedger } from "./redis-ledger";
 

@@ -1,11 +1,11 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import type { Assessment } from "../../contract/assessment";
+import type { Assessment } from "../../contract/model/assessment";
 import { redisSentinel } from "../../main/engine/redis-sentinel";
-import { isWanted, openRecorder } from "../engine/recorder";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { isWanted, openRecorder } from "../../tools/record/recorder";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, verdict, type Console } from "./console";
+import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { writeMany, writeTo } from "./redis-writer";
 import { watchTakeover } from "./why-takeover";
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { redisTlsLogin } from "../lab/clusters/redis-tls";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
-import { openConsole, verdict, type Console } from "./console";
+import { redisTlsLogin } from "../../tools/lab/clusters/redis-tls";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { openConsole, verdict, type Console } from "../../tools/lab/console";
 
 const why = whyNoLab();
 

@@ -1,4 +1,4 @@
-import type { Lab } from "../lab/start-lab";
+import type { Lab } from "../../tools/lab/start-lab";
 
 /** A client of one Redis server that writes key after key, whatever becomes of the server, and remembers what was acknowledged. */
 export interface RedisWriter {

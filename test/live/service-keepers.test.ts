@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import type { Assessment } from "../../contract/assessment";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
-import { openConsole, outcome, verdict, type Console } from "./console";
+import type { Assessment } from "../../contract/model/assessment";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 
 const why = whyNoLab();
 const all = ["e1", "e2", "e3"];

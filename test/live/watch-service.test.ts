@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { firstProcess } from "../lab/hosts/host";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { firstProcess } from "../../tools/lab/hosts/host";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
 
 const why = whyNoLab("monitoring");
 const patient = { timeout: 180_000, interval: 1_000 };

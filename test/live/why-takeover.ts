@@ -1,9 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { expect } from "vitest";
-import { coursesOf, takeovers } from "../../contract/story";
-import { whyTakeover } from "../../contract/why-takeover";
-import type { Lab } from "../lab/start-lab";
-import { openConsole, type Console } from "./console";
+import { coursesOf, takeovers } from "../../contract/logic/story";
+import { whyTakeover } from "../../contract/logic/why-takeover";
+import type { Lab } from "../../tools/lab/start-lab";
+import { openConsole, type Console } from "../../tools/lab/console";
 
 const clockPlayMs = 1_500;
 

@@ -1,4 +1,4 @@
-import type { Lab } from "../lab/start-lab";
+import type { Lab } from "../../tools/lab/start-lab";
 
 /** What an application of the lab asks for; its containers sleep. */
 export interface Wanted {

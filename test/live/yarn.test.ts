@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { Assessment } from "../../contract/assessment";
+import type { Assessment } from "../../contract/model/assessment";
 import { yarn } from "../../main/engine/yarn";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, targetsOf, verdict, type Console } from "./console";
+import { mendAll, openConsole, outcome, targetsOf, verdict, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 import { endAll, submit } from "./yarn-application";
 

@@ -1,7 +1,7 @@
 // Group robots of Slack, DingTalk, WeCom and Feishu. The last three report errors inside HTTP 200.
 import { createHmac } from "node:crypto";
 import { z } from "zod";
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { formatText, listAnnounced } from "../text";
 import { postJson } from "./http";
 import { delivered, type Delivery, type Message, type Service } from "./service";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { formatHeadline, listAnnounced, rankEvents, truncateBytes } from "../text";
 import { readErrorCode } from "./http";
 import { delivered, type Delivery, type Message, type Service } from "./service";

@@ -2,7 +2,7 @@ import { request as requestHttp, type Agent } from "node:http";
 import { request as requestHttps } from "node:https";
 import { HttpProxyAgent } from "http-proxy-agent";
 import { HttpsProxyAgent } from "https-proxy-agent";
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { delivered, type Delivery } from "./service";
 
 export interface JsonPost {

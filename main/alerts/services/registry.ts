@@ -1,4 +1,4 @@
-import type { ChannelKind } from "../../../contract/alerts";
+import type { ChannelKind } from "../../../contract/model/alerts";
 import { alertmanager } from "./alertmanager";
 import { dingtalk, feishu, slack, wecom } from "./chat";
 import { email } from "./email";

@@ -1,5 +1,5 @@
-import type { Channel, SecretField } from "../../../contract/alerts";
-import type { Sentence } from "../../../contract/sentence";
+import type { Channel, SecretField } from "../../../contract/model/alerts";
+import type { Sentence } from "../../../contract/i18n/message";
 import type { AlertEvent } from "../state";
 import type { Wording } from "../text";
 

@@ -1,7 +1,7 @@
-import type { Balance } from "../../../contract/balance";
-import { computeLimits } from "../../../contract/balance-limits";
-import type { Figure } from "../../../contract/figure";
-import { sentence } from "../../../contract/sentence";
+import type { Balance } from "../../../contract/model/balance";
+import { computeLimits } from "../../../contract/logic/balance-limits";
+import type { Figure } from "../../../contract/model/figure";
+import { sentence } from "../../../contract/i18n/message";
 import { known, missing, numberOf } from "../shared/figure-of";
 import { shareOut } from "../shared/shares";
 import { loadOf, requestRate } from "./members";

@@ -1,4 +1,4 @@
-import type { Drawing } from "../../../contract/topology";
+import type { Drawing } from "../../../contract/model/topology";
 import type { CassandraSnapshot, Node } from "./snapshot";
 
 /** By data centre. A node that tells nothing stands where the others have it in the ring. */

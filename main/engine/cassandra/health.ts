@@ -1,5 +1,5 @@
-import type { FindingCode, Subject } from "../../../contract/health";
-import { sentence } from "../../../contract/sentence";
+import type { FindingCode, Subject } from "../../../contract/model/health";
+import { sentence } from "../../../contract/i18n/message";
 import { isSilence } from "../../probe/probe";
 import type { Detection, DoubtfulDetection, HealthRule } from "../engine";
 import { unknownAmong } from "../shared/member-process";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError, type Probe } from "../../probe/probe";
 import { quote } from "../../ssh/quote";
 import type { Hints } from "./answers";

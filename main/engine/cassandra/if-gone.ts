@@ -1,5 +1,5 @@
-import type { IfGone } from "../../../contract/tolerance";
-import { sentence } from "../../../contract/sentence";
+import type { IfGone } from "../../../contract/model/tolerance";
+import { sentence } from "../../../contract/i18n/message";
 import { countedReplicas, levelText, quorumsOf, sidesOf } from "./availability";
 import { neededNodes } from "./ring";
 import { isServing, servedKeyspaces, type CassandraSnapshot, type Node } from "./snapshot";

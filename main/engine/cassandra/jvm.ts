@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
 import { dialAddress } from "../shared/control/container";

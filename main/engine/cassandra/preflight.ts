@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import type { PreflightSupport } from "../shared/preflight";
 import { isServing, type CassandraSnapshot, type Place } from "./snapshot";
 

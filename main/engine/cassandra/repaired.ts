@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { Repair, Table } from "./answers";
 import { wholeSince } from "./repair-history";
 import { copiesOf } from "./ring";

@@ -1,5 +1,5 @@
-import type { SlotMap } from "../../../contract/consistency";
-import { sentence } from "../../../contract/sentence";
+import type { SlotMap } from "../../../contract/model/consistency";
+import { sentence } from "../../../contract/i18n/message";
 import { loadToldOf } from "./moves";
 import { copiesOf, ownedShares, type Ring } from "./ring";
 import { servedKeyspaces, type CassandraSnapshot, type Place, type Spread } from "./snapshot";

@@ -1,5 +1,5 @@
-import { sentence } from "../../../contract/sentence";
-import type { Tolerance } from "../../../contract/tolerance";
+import { sentence } from "../../../contract/i18n/message";
+import type { Tolerance } from "../../../contract/model/tolerance";
 import { isHidden, levelsOf, levelText, provenRefusedShare, spareAt, type Level } from "./availability";
 import { servedKeyspaces, type CassandraSnapshot, type Spread } from "./snapshot";
 

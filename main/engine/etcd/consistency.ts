@@ -1,6 +1,6 @@
-import type { Consistency, FactTable, WitnessTable } from "../../../contract/consistency";
-import type { Figure } from "../../../contract/figure";
-import { sentence } from "../../../contract/sentence";
+import type { Consistency, FactTable, WitnessTable } from "../../../contract/model/consistency";
+import type { Figure } from "../../../contract/model/figure";
+import { sentence } from "../../../contract/i18n/message";
 import { factTable } from "../shared/fact-table";
 import { figureOf } from "../shared/figure-of";
 import { toldByMajority } from "../shared/told-by-most";

@@ -1,4 +1,4 @@
-import type { IfGone } from "../../../contract/tolerance";
+import type { IfGone } from "../../../contract/model/tolerance";
 import { votingIfGone } from "../shared/voting";
 import { etcdVoting, type EtcdSnapshot } from "./snapshot";
 

@@ -1,4 +1,4 @@
-import type { Tolerance } from "../../../contract/tolerance";
+import type { Tolerance } from "../../../contract/model/tolerance";
 import { votingTolerance } from "../shared/voting";
 import { etcdVoting, type EtcdSnapshot } from "./snapshot";
 

@@ -1,7 +1,7 @@
-import type { Consistency, DataStates, FactTable } from "../../../contract/consistency";
-import type { Figure } from "../../../contract/figure";
-import type { Level } from "../../../contract/health";
-import { sentence, type Sentence } from "../../../contract/sentence";
+import type { Consistency, DataStates, FactTable } from "../../../contract/model/consistency";
+import type { Figure } from "../../../contract/model/figure";
+import type { Level } from "../../../contract/model/health";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { factTable } from "../shared/fact-table";
 import { figureOf, known, missing, none } from "../shared/figure-of";
 import { compareWitnesses } from "../shared/witnesses";

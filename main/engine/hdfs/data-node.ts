@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { readOptional } from "../../probe/parse/optional";
 import { NotThere } from "../../probe/probe";

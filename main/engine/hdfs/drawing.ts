@@ -1,4 +1,4 @@
-import type { Drawing } from "../../../contract/topology";
+import type { Drawing } from "../../../contract/model/topology";
 import { daemonParts } from "../shared/hadoop/daemon-parts";
 import { serviceNames } from "./settings";
 import type { HdfsSnapshot } from "./snapshot";

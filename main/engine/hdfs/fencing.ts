@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { NotThere, type Probe, type Reading } from "../../probe/probe";
 import { listOf, parseConfiguration, isWord } from "../shared/hadoop/configuration";
 import { fencingScript } from "./fencing-script";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { adviseForTopology } from "../shared/hadoop/single-master";
 import { unknownAmong } from "../shared/member-process";
 import { whereDaemonPartlyRead, whereNotFound } from "../shared/hadoop/health";

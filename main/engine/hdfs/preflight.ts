@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
 import { activeOf, isAt, type HdfsSnapshot } from "./snapshot";
 import { isAutomatic } from "./takeover";

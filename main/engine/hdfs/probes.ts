@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { parseHttpAnswer } from "../../probe/parse/http-answer";
 import { parseJsonObject } from "../../probe/parse/json";
 import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";

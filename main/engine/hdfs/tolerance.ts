@@ -1,5 +1,5 @@
-import { sentence } from "../../../contract/sentence";
-import type { Tolerance } from "../../../contract/tolerance";
+import { sentence } from "../../../contract/i18n/message";
+import type { Tolerance } from "../../../contract/model/tolerance";
 import { unknownAmong } from "../shared/member-process";
 import { dataNodesAway, listServingDataNodes } from "./away";
 import type { NameNodeView } from "./name-node";

@@ -1,6 +1,6 @@
-import type { Balance, BalancePlan } from "../../../contract/balance";
-import type { Figure, Unit } from "../../../contract/figure";
-import { sentence } from "../../../contract/sentence";
+import type { Balance, BalancePlan } from "../../../contract/model/balance";
+import type { Figure, Unit } from "../../../contract/model/figure";
+import { sentence } from "../../../contract/i18n/message";
 import { known, missing, numberOf } from "../shared/figure-of";
 import { shareOut } from "../shared/shares";
 import type { LogDirectory } from "./answers";

@@ -1,5 +1,5 @@
-import { partitionStates, type DataStates, type PartitionMap } from "../../../contract/consistency";
-import { sentence } from "../../../contract/sentence";
+import { partitionStates, type DataStates, type PartitionMap } from "../../../contract/model/consistency";
+import { sentence } from "../../../contract/i18n/message";
 import { known, missing } from "../shared/figure-of";
 import type { JudgedPartition } from "./partitions";
 import { nameOf, type KafkaSnapshot } from "./snapshot";

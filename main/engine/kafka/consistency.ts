@@ -1,5 +1,5 @@
-import type { Consistency, FactTable } from "../../../contract/consistency";
-import { sentence, type Sentence } from "../../../contract/sentence";
+import type { Consistency, FactTable } from "../../../contract/model/consistency";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import { factTable } from "../shared/fact-table";
 import { figureOf, nothing } from "../shared/figure-of";

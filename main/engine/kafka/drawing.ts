@@ -1,4 +1,4 @@
-import type { Drawing, Link } from "../../../contract/topology";
+import type { Drawing, Link } from "../../../contract/model/topology";
 import { known } from "../shared/figure-of";
 import { kafkaVoting, quorumEvidence } from "./quorum";
 import { controllersOf, type KafkaSnapshot } from "./snapshot";

@@ -1,4 +1,4 @@
-import type { EvidenceId } from "../../../contract/figure";
+import type { EvidenceId } from "../../../contract/model/figure";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import type { ListedGroup, Offsets } from "./group-answers";

@@ -1,5 +1,5 @@
-import type { FindingCode, Subject } from "../../../contract/health";
-import { sentence } from "../../../contract/sentence";
+import type { FindingCode, Subject } from "../../../contract/model/health";
+import { sentence } from "../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../engine";
 import { unknownAmong } from "../shared/member-process";
 import { ofEachMember, wherePartlyRead, whoDiffersFromMost } from "../shared/member-rule";

@@ -1,5 +1,5 @@
-import type { Figure } from "../../../contract/figure";
-import { sentence } from "../../../contract/sentence";
+import type { Figure } from "../../../contract/model/figure";
+import { sentence } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
 import { figureOf, known, missing, none, nothing } from "../shared/figure-of";
 import type { Held } from "./partitions";

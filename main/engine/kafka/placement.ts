@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { nameOfPartition, type LogDirectory } from "./answers";
 import { nameOf, type KafkaSnapshot } from "./snapshot";
 import type { Place, Placed } from "./board";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { Move, Place, Placed } from "./board";
 
 export const addedBy = ({ replicas, to }: Move): readonly number[] => to.filter((id) => !replicas.includes(id));

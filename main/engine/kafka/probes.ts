@@ -1,4 +1,4 @@
-import { sentence, type Code } from "../../../contract/sentence";
+import { sentence, type Code } from "../../../contract/i18n/message";
 import { NotThere, type KafkaCall, type KafkaList, type Probe, type Readings } from "../../probe/probe";
 import { quote } from "../../ssh/quote";
 import { keeperProbe, type Keeper } from "../shared/keeper";

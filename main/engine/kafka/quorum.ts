@@ -1,4 +1,4 @@
-import type { EvidenceId } from "../../../contract/figure";
+import type { EvidenceId } from "../../../contract/model/figure";
 import { unknownAmong } from "../shared/member-process";
 import type { Voting } from "../shared/voting";
 import { controllersOf, nameOf, usuallyBehindMs, type KafkaSnapshot } from "./snapshot";

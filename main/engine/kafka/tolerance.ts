@@ -1,5 +1,5 @@
-import { sentence } from "../../../contract/sentence";
-import type { Tolerance } from "../../../contract/tolerance";
+import { sentence } from "../../../contract/i18n/message";
+import type { Tolerance } from "../../../contract/model/tolerance";
 import { votingTolerance } from "../shared/voting";
 import { kafkaVoting, quorumEvidence } from "./quorum";
 import type { Racks } from "./racks";

@@ -1,5 +1,5 @@
-import type { EvidenceId } from "../../../contract/figure";
-import { sentence, type Sentence } from "../../../contract/sentence";
+import type { EvidenceId } from "../../../contract/model/figure";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import { nameOfPartition } from "./answers";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
 import { ofEachProcess, type WantedProcess } from "../shared/process-liveness";
 

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { parseJsonObject } from "../../probe/parse/json";
 import { NotThere, type Probe, type Probes, type Reading, type Readings } from "../../probe/probe";
 import {

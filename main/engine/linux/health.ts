@@ -1,5 +1,5 @@
-import type { FindingCode, Subject } from "../../../contract/health";
-import { sentence, type Fact, type Sentence } from "../../../contract/sentence";
+import type { FindingCode, Subject } from "../../../contract/model/health";
+import { sentence, type Fact, type Sentence } from "../../../contract/i18n/message";
 import type { DoubtfulDetection, HealthRule, Detection } from "../engine";
 import type { FileSystem, KernelState } from "./probes";
 import { clockOffsetMs, clockPlayMs, sharedOffsetMs, type Host, type HostsSnapshot } from "./snapshot";

@@ -1,6 +1,6 @@
-import type { Figure } from "../../../contract/figure";
-import { sentence, type Sentence } from "../../../contract/sentence";
-import type { NamedFigure } from "../../../contract/health";
+import type { Figure } from "../../../contract/model/figure";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
+import type { NamedFigure } from "../../../contract/model/health";
 import { defineEngine, checkBy } from "../engine";
 import { figureOf, known, missing, nothing } from "../shared/figure-of";
 import { isForBooting, linuxHealth } from "./health";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { countOf, decimalOf, linesOfWords } from "../../probe/parse/key-values";
 import { NotThere, ParseError, type Probe } from "../../probe/probe";
 

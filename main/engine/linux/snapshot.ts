@@ -1,4 +1,4 @@
-import type { Reachability } from "../../../contract/health";
+import type { Reachability } from "../../../contract/model/health";
 import type { MemberReadings, SettingFields } from "../engine";
 import type { Reading } from "../../probe/probe";
 import type { HostFacts, KernelState, Kills, LinuxProbes, Pulse } from "./probes";

@@ -1,4 +1,4 @@
-import type { Balance } from "../../../contract/balance";
+import type { Balance } from "../../../contract/model/balance";
 import { shareOut } from "../shared/shares";
 import { activityFigure, lagFigure } from "./members";
 import type { PatroniSnapshot } from "./snapshot";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { unknownAmong } from "../shared/member-process";
 import { promotionResumes } from "../shared/postgresql-server/probes";
 import { toldByMajority } from "../shared/told-by-most";

@@ -1,5 +1,5 @@
-import type { IfGone } from "../../../contract/tolerance";
-import { sentence, type Sentence } from "../../../contract/sentence";
+import type { IfGone } from "../../../contract/model/tolerance";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { successionIfGone } from "../shared/succession";
 import { candidatesOf, mayBeCandidates } from "./candidates";
 import { answering, isPaused, lagBytes, memberIn, soleLeader, undetermined } from "./snapshot";

@@ -1,6 +1,6 @@
-import type { EvidenceId, Figure, Unit } from "../../../contract/figure";
-import type { NamedFigure } from "../../../contract/health";
-import { sentence } from "../../../contract/sentence";
+import type { EvidenceId, Figure, Unit } from "../../../contract/model/figure";
+import type { NamedFigure } from "../../../contract/model/health";
+import { sentence } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
 import { figureOf, known, missing, none } from "../shared/figure-of";
 import { notableRise } from "../shared/notable-rise";

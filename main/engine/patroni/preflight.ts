@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
 import type { ClusterView, MemberStatus } from "./answers";
 import { soleLeader, streams, walPosition, type PatroniMember, type PatroniSnapshot } from "./snapshot";

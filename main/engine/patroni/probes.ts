@@ -1,4 +1,4 @@
-import { sentence, type Code } from "../../../contract/sentence";
+import { sentence, type Code } from "../../../contract/i18n/message";
 import { parseHttpAnswer } from "../../probe/parse/http-answer";
 import { NotThere, ParseError, type Ask, type Probe } from "../../probe/probe";
 import { activityProbe, type Activity } from "../shared/process-activity";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { countOf } from "../../probe/parse/key-values";
 import { parseRows } from "../../probe/parse/rows";
 import { NotThere, ParseError } from "../../probe/probe";

@@ -1,5 +1,5 @@
-import type { Reachability } from "../../../contract/health";
-import { sentence } from "../../../contract/sentence";
+import type { Reachability } from "../../../contract/model/health";
+import { sentence } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import { notServing, type NotServing } from "../shared/member-process";

@@ -1,5 +1,5 @@
-import type { Tolerance } from "../../../contract/tolerance";
-import { sentence } from "../../../contract/sentence";
+import type { Tolerance } from "../../../contract/model/tolerance";
+import { sentence } from "../../../contract/i18n/message";
 import { candidatesOf, countConfirming } from "./candidates";
 import { soleLeader, undetermined, type PatroniSnapshot } from "./snapshot";
 import { storeSaid } from "./store";

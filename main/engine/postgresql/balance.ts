@@ -1,6 +1,6 @@
-import type { Balance } from "../../../contract/balance";
-import type { Figure } from "../../../contract/figure";
-import { sentence } from "../../../contract/sentence";
+import type { Balance } from "../../../contract/model/balance";
+import type { Figure } from "../../../contract/model/figure";
+import { sentence } from "../../../contract/i18n/message";
 import { figureOf, known } from "../shared/figure-of";
 import { shareOut } from "../shared/shares";
 import { activityFigure } from "./members";

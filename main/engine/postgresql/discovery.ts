@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { parseRows, type Row } from "../../probe/parse/rows";
 import type { NodeAccess } from "../../ssh/access";
 import type { Discovery, DiscoveryAsk, Discovered, HostProcess } from "../engine";

@@ -1,4 +1,4 @@
-import type { Sentence } from "../../../contract/sentence";
+import type { Sentence } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
 import type { DiscoveryAsk } from "../engine";
 import { isAccountRefused } from "../shared/postgresql-server/socket";

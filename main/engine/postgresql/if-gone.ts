@@ -1,5 +1,5 @@
-import type { IfGone } from "../../../contract/tolerance";
-import { sentence } from "../../../contract/sentence";
+import type { IfGone } from "../../../contract/model/tolerance";
+import { sentence } from "../../../contract/i18n/message";
 import { successionIfGone } from "../shared/succession";
 import { waitedFor } from "./commits";
 import { failoverForetold } from "./readiness";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
 import type { ServerState } from "./probes";
 import { solePrimary, standbysOf, upstreamOf, type Server, type ServersSnapshot } from "./snapshot";

@@ -1,5 +1,5 @@
-import { sentence } from "../../../contract/sentence";
-import type { IfGone } from "../../../contract/tolerance";
+import { sentence } from "../../../contract/i18n/message";
+import type { IfGone } from "../../../contract/model/tolerance";
 import { lossOf } from "../shared/succession";
 import { failover } from "./recovery/failover";
 import { serverIn } from "./recovery/judges";

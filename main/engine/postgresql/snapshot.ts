@@ -1,5 +1,5 @@
-import type { Reachability } from "../../../contract/health";
-import { sentence, type Sentence } from "../../../contract/sentence";
+import type { Reachability } from "../../../contract/model/health";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { MemberReadings } from "../engine";
 import type { Reading } from "../../probe/probe";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";

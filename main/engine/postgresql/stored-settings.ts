@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError } from "../../probe/probe";
 import { quote } from "../../ssh/quote";
 

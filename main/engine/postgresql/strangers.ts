@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { toldByMajority } from "../shared/told-by-most";
 import { receivedBytes, solePrimary, standbysOf, upstreamOf, type Server, type ServersSnapshot } from "./snapshot";
 

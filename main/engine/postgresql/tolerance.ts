@@ -1,5 +1,5 @@
-import type { Tolerance } from "../../../contract/tolerance";
-import { sentence } from "../../../contract/sentence";
+import type { Tolerance } from "../../../contract/model/tolerance";
+import { sentence } from "../../../contract/i18n/message";
 import { waitedFor } from "./commits";
 import { followersOfClones } from "./strangers";
 import { mayBePrimary } from "./recovery/judges";

@@ -1,6 +1,6 @@
-import type { Consistency, FactTable, SlotMap, WitnessTable } from "../../../contract/consistency";
-import type { Figure } from "../../../contract/figure";
-import { sentence, type Sentence } from "../../../contract/sentence";
+import type { Consistency, FactTable, SlotMap, WitnessTable } from "../../../contract/model/consistency";
+import type { Figure } from "../../../contract/model/figure";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { factTable } from "../shared/fact-table";
 import { figureOf, nothing } from "../shared/figure-of";
 import { lagTime, slowCallTable } from "../shared/redis-server/figures";

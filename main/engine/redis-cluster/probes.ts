@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { fieldsOf } from "../../probe/parse/redis-info";
 import { parseClients, parsePairs, type SlowCall, type ToldClient } from "../../probe/parse/redis-lists";
 import { wordsOf } from "../../probe/parse/redis-reply";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../contract/sentence";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { infoOf } from "../shared/redis-server/server";
 import { getReplicaState, isFenced, listReplicas, type ReplicationSnapshot, type Server } from "./snapshot";
 

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../engine";
 import { numberOf } from "../shared/figure-of";
 import { formatAddress } from "../shared/redis-server/address";

@@ -1,7 +1,7 @@
-import type { Balance } from "../../../contract/balance";
-import type { Consistency } from "../../../contract/consistency";
-import type { Figure } from "../../../contract/figure";
-import { sentence } from "../../../contract/sentence";
+import type { Balance } from "../../../contract/model/balance";
+import type { Consistency } from "../../../contract/model/consistency";
+import type { Figure } from "../../../contract/model/figure";
+import { sentence } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
 import { factTable } from "../shared/fact-table";
 import { figureOf, known, nothing } from "../shared/figure-of";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import type { RedisReplication } from "../../probe/parse/redis-info";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
 import { infoOf } from "../shared/redis-server/server";

@@ -1,4 +1,4 @@
-import type { Figure } from "../../../contract/figure";
+import type { Figure } from "../../../contract/model/figure";
 import type { RedisReplication, ToldReplica } from "../../probe/parse/redis-info";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";

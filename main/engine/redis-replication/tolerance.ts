@@ -1,5 +1,5 @@
-import { sentence } from "../../../contract/sentence";
-import type { IfGone, Tolerance } from "../../../contract/tolerance";
+import { sentence } from "../../../contract/i18n/message";
+import type { IfGone, Tolerance } from "../../../contract/model/tolerance";
 import { numberOf } from "../shared/figure-of";
 import { isUndetermined } from "../shared/redis-server/server";
 import { lossOf, successionIfGone } from "../shared/succession";

@@ -1,5 +1,5 @@
-import type { Balance } from "../../../contract/balance";
-import { sentence } from "../../../contract/sentence";
+import type { Balance } from "../../../contract/model/balance";
+import { sentence } from "../../../contract/i18n/message";
 import { rate, told } from "../shared/redis-server/figures";
 import { shareOut } from "../shared/shares";
 import type { SentinelSnapshot } from "./snapshot";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
 import { parsePairLists, parseClients } from "../../probe/parse/redis-lists";
 import type { Discovery, DiscoveryAsk, Discovered } from "../engine";

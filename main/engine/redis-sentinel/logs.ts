@@ -1,4 +1,4 @@
-import type { Level } from "../../../contract/health";
+import type { Level } from "../../../contract/model/health";
 import type { EngineLogs, LogPattern } from "../engine";
 import { serverLogSources, serverPatterns, timeOfServerLine } from "../shared/redis-server/logs";
 import type { redisSentinelSettings } from "./settings";

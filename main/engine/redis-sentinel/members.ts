@@ -1,6 +1,6 @@
-import type { Figure } from "../../../contract/figure";
-import type { NamedFigure } from "../../../contract/health";
-import { sentence } from "../../../contract/sentence";
+import type { Figure } from "../../../contract/model/figure";
+import type { NamedFigure } from "../../../contract/model/health";
+import { sentence } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
 import { figureOf, known, nothing } from "../shared/figure-of";
 import { notableRise } from "../shared/notable-rise";

@@ -1,5 +1,5 @@
-import type { Tolerance } from "../../../contract/tolerance";
-import { sentence } from "../../../contract/sentence";
+import type { Tolerance } from "../../../contract/model/tolerance";
+import { sentence } from "../../../contract/i18n/message";
 import { isGone } from "../shared/redis-server/server";
 import { isBlind, isEligible, sentinelCount, soleMaster, watchingSentinels, type SentinelSnapshot } from "./snapshot";
 

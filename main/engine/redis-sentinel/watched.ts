@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { parsePairLists, parsePairs } from "../../probe/parse/redis-lists";
 import { errorOf, parseRedisReply } from "../../probe/parse/redis-reply";
 import { NotThere, ParseError } from "../../probe/probe";

@@ -1,4 +1,4 @@
-import { sentence, type Code, type Fact, type Sentence } from "../../../contract/sentence";
+import { sentence, type Code, type Fact, type Sentence } from "../../../contract/i18n/message";
 import type { Check, Condition } from "../engine";
 import type { MemberEngine } from "./messages";
 
@@ -46,6 +46,6 @@ export function conditionsOf<S>(engine: MemberEngine) {
 
 /** `inSync` of etcd is `etcd/holds.in-sync`. */
 function codeOf(engine: MemberEngine, name: string): Code {
-  // Put together here, so that a test and not the compiler looks for its words (test/engine/words.test.ts).
+  // Put together here, so that a test and not the compiler looks for its words (test/unit/engine/words.test.ts).
   return `${engine}/holds.${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}` as Code;
 }

@@ -1,5 +1,5 @@
-import type { Risk } from "../../../contract/recovery";
-import { sentence, type Sentence } from "../../../contract/sentence";
+import type { Risk } from "../../../contract/model/recovery";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { MemberEngine } from "./messages";
 
 /**

@@ -1,6 +1,6 @@
-import type { FactTable } from "../../../contract/consistency";
-import type { EvidenceId, Figure, Unit } from "../../../contract/figure";
-import type { Sentence } from "../../../contract/sentence";
+import type { FactTable } from "../../../contract/model/consistency";
+import type { EvidenceId, Figure, Unit } from "../../../contract/model/figure";
+import type { Sentence } from "../../../contract/i18n/message";
 import { known, missing, none, type NothingOfTheKind, type Shown } from "./figure-of";
 
 /** A value, why there is none, or a figure with evidence of its own. */

@@ -1,5 +1,5 @@
-import type { EvidenceId, Figure, Unit } from "../../../contract/figure";
-import type { Sentence } from "../../../contract/sentence";
+import type { EvidenceId, Figure, Unit } from "../../../contract/model/figure";
+import type { Sentence } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 
 export type Shown = string | number | boolean;

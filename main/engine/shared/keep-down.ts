@@ -1,5 +1,5 @@
-import type { Risk } from "../../../contract/recovery";
-import { sentence, type Sentence } from "../../../contract/sentence";
+import type { Risk } from "../../../contract/model/recovery";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { Condition, Effect, Step } from "../engine";
 import { findContainer } from "./control/container";

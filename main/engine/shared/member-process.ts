@@ -1,4 +1,4 @@
-import { sentence, type Code, type Sentence } from "../../../contract/sentence";
+import { sentence, type Code, type Sentence } from "../../../contract/i18n/message";
 import { isSilence, type Reading } from "../../probe/probe";
 import { quote } from "../../ssh/quote";
 import type { OfMember, OfProcess } from "./conditions";

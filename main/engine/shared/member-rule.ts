@@ -1,6 +1,6 @@
-import type { Evidence } from "../../../contract/figure";
-import type { FindingCode } from "../../../contract/health";
-import type { Fact } from "../../../contract/sentence";
+import type { Evidence } from "../../../contract/model/figure";
+import type { FindingCode } from "../../../contract/model/health";
+import type { Fact } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { Detection, Doubt, HealthRule } from "../engine";
 import { toldByMajority } from "./told-by-most";

@@ -1,4 +1,4 @@
-import type { Catalogue, Language } from "../../../contract/sentence";
+import type { Catalogue, Language } from "../../../contract/i18n/message";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 

@@ -1,4 +1,4 @@
-import type { Code, Sentence } from "../../../contract/sentence";
+import type { Code, Sentence } from "../../../contract/i18n/message";
 
 /** Builds snapshots from the cluster's real readings. Nothing is sent to a host. */
 export interface Simulator<S> {

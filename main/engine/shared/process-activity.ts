@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
 import { livenessScript, type WantedProcess } from "./process-liveness";
 

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError, type Reading } from "../../probe/probe";
 import { countOf } from "../../probe/parse/key-values";
 import { quote } from "../../ssh/quote";

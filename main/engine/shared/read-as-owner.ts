@@ -1,4 +1,4 @@
-import type { Sentence } from "../../../contract/sentence";
+import type { Sentence } from "../../../contract/i18n/message";
 import type { Command, NodeAccess } from "../../ssh/access";
 import type { HostProcess } from "../engine";
 import { runElevated } from "./control/host-access";

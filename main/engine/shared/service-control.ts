@@ -1,6 +1,6 @@
-import { launchSchema, serviceControlSchema, type DirectControl, type ServiceControl } from "../../../contract/control";
+import { launchSchema, serviceControlSchema, type DirectControl, type ServiceControl } from "../../../contract/model/control";
 
-export type { Container, DirectControl, Launch, Manager, ServiceControl, Unit } from "../../../contract/control";
+export type { Container, DirectControl, Launch, Manager, ServiceControl, Unit } from "../../../contract/model/control";
 
 /** The text stored in a member's settings: `systemd:redis-server.service`, `plain:["/usr/bin/etcd"] {…}`, `container:{…}`. */
 export function controlText(control: ServiceControl): string {

@@ -1,5 +1,5 @@
-import type { IfGone } from "../../../contract/tolerance";
-import { sentence, type Sentence } from "../../../contract/sentence";
+import type { IfGone } from "../../../contract/model/tolerance";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { MemberEngine } from "./messages";
 
 /** One member that takes the writes, and copies of which some could take its place. */

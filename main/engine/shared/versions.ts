@@ -1,5 +1,5 @@
-import type { EvidenceId } from "../../../contract/figure";
-import { sentence, type Sentence } from "../../../contract/sentence";
+import type { EvidenceId } from "../../../contract/model/figure";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 
 /** Both ends are inclusive, at the precision they are written in: `["3.4", "3.6"]` contains 3.6.12 and `["10", "18"]` contains 18.4. */
 export type VersionRange = readonly [oldest: string, newest: string];

@@ -1,5 +1,5 @@
-import { sentence, type Sentence } from "../../../contract/sentence";
-import type { IfGone, Tolerance } from "../../../contract/tolerance";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
+import type { IfGone, Tolerance } from "../../../contract/model/tolerance";
 import type { OfMember } from "./conditions";
 import type { VotingEngine } from "./messages";
 import { hostsToLose } from "./quorum";

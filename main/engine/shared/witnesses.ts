@@ -1,5 +1,5 @@
-import type { WitnessTable } from "../../../contract/consistency";
-import type { Figure } from "../../../contract/figure";
+import type { WitnessTable } from "../../../contract/model/consistency";
+import type { Figure } from "../../../contract/model/figure";
 
 /** Pure. Witnesses are compared with what most of them say; a silent one leaves the claim unproven, never upheld. */
 export function compareWitnesses<M extends { readonly member: string }>(

@@ -1,5 +1,5 @@
-import type { Balance } from "../../../contract/balance";
-import { sentence } from "../../../contract/sentence";
+import type { Balance } from "../../../contract/model/balance";
+import { sentence } from "../../../contract/i18n/message";
 import { known, missing } from "../shared/figure-of";
 import { shareOut } from "../shared/shares";
 import { activeOf, clusterOf, nodeManagerOf, type YarnSnapshot } from "./snapshot";

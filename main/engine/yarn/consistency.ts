@@ -1,5 +1,5 @@
-import type { Consistency, FactTable } from "../../../contract/consistency";
-import { sentence } from "../../../contract/sentence";
+import type { Consistency, FactTable } from "../../../contract/model/consistency";
+import { sentence } from "../../../contract/i18n/message";
 import { factTable } from "../shared/fact-table";
 import { figureOf, known } from "../shared/figure-of";
 import { compareWitnesses } from "../shared/witnesses";

@@ -1,5 +1,5 @@
-import type { IfGone } from "../../../contract/tolerance";
-import { sentence } from "../../../contract/sentence";
+import type { IfGone } from "../../../contract/model/tolerance";
+import { sentence } from "../../../contract/i18n/message";
 import { unknownAmong } from "../shared/member-process";
 import { successionIfGone } from "../shared/succession";
 import { activeOf, heirsIn, listedIn, nodeManagerOf, type YarnSnapshot } from "./snapshot";

@@ -1,6 +1,6 @@
-import type { Figure, Unit } from "../../../contract/figure";
-import type { NamedFigure } from "../../../contract/health";
-import { sentence, type Sentence } from "../../../contract/sentence";
+import type { Figure, Unit } from "../../../contract/model/figure";
+import type { NamedFigure } from "../../../contract/model/health";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
 import { figureOf, known, nothing, type Shown } from "../shared/figure-of";
 import { callFigures } from "../shared/hadoop/call-figures";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { readOptional } from "../../probe/parse/optional";
 import { NotThere } from "../../probe/probe";
 import { loadIn, parseBeans, type Load } from "../shared/hadoop/beans";

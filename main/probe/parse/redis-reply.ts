@@ -1,4 +1,4 @@
-import { sentence } from "../../../contract/sentence";
+import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError } from "../probe";
 
 /** A reply of Redis as data. An integer beyond 2^53 comes as text. */

@@ -1,4 +1,4 @@
-import type { Code } from "../../../contract/sentence";
+import type { Code } from "../../../contract/i18n/message";
 import { WireError } from "../wire-error";
 
 /** What a client knows of a handshake that the other side ended. */

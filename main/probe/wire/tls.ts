@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { bytesOf } from "../../files/plain-file";
-import type { Certificate, ServicePlace } from "../../../contract/certificates";
+import type { Certificate, ServicePlace } from "../../../contract/model/certificates";
 import type { DialTarget, NodeAccess } from "../../ssh/access";
 import { quote } from "../../ssh/quote";
 import type { ServiceCall, Tls } from "../probe";

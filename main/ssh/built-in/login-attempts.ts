@@ -1,5 +1,5 @@
 import type { AnyAuthMethod, AuthenticationType } from "ssh2";
-import { dateOf } from "../../../contract/format";
+import { dateOf } from "../../../contract/i18n/format";
 import type { Prompter } from "../prompter";
 import { gatherIdentities } from "../keys/identities";
 import { IdentityAgent, type Identity } from "../keys/identity";

@@ -1,4 +1,4 @@
-import { visible } from "../../../contract/visible";
+import { visible } from "../../../contract/logic/visible";
 
 /** Characters kept of all that a server says before a login; law texts are shorter, floods are not. */
 const mostCharacters = 16_384;

@@ -1,4 +1,4 @@
-import type { Login } from "../../../contract/inventory";
+import type { Login } from "../../../contract/model/inventory";
 
 /**
  * The hosts that a ProxyJump names, nearest to the desktop first; none where it says `none`, null where one of them is no host.

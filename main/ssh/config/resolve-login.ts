@@ -1,5 +1,5 @@
-import type { KnownHost, Login } from "../../../contract/inventory";
-import { visible } from "../../../contract/visible";
+import type { KnownHost, Login } from "../../../contract/model/inventory";
+import { visible } from "../../../contract/logic/visible";
 import { SshError } from "../ssh-error";
 import { asksForFinalPass, selectBlocks } from "./block-index";
 import { hopsOf, portOf } from "./jump-hops";

@@ -1,5 +1,5 @@
-import type { Fact } from "../../../contract/sentence";
-import { visible } from "../../../contract/visible";
+import type { Fact } from "../../../contract/i18n/message";
+import { visible } from "../../../contract/logic/visible";
 import type { ConfigLine } from "./config-line";
 import { hopsOf, portOf } from "./jump-hops";
 

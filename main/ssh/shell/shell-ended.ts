@@ -1,4 +1,4 @@
-import { visible } from "../../../contract/visible";
+import { visible } from "../../../contract/logic/visible";
 import { SshError } from "../ssh-error";
 
 /** What sshd says where a password must be changed first, and what nologin says; both speak English whatever the account's language. */

@@ -1,5 +1,5 @@
-import type { Login } from "../../../contract/inventory";
-import { visible } from "../../../contract/visible";
+import type { Login } from "../../../contract/model/inventory";
+import { visible } from "../../../contract/logic/visible";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError } from "../ssh-error";
 

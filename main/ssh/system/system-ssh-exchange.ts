@@ -1,4 +1,4 @@
-import type { Answer } from "../../../contract/inventory";
+import type { Answer } from "../../../contract/model/inventory";
 import type { Prompter, Judged } from "../prompter";
 import { keyTextOf, readKeyFile } from "../keys/key-file";
 import type { ResolvedLogin } from "../config/resolved-login";

@@ -1,7 +1,7 @@
 import { Alert, Button, Group, Paper, Stack, Text, Title } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import { channelDefaults, type Channel, type ChannelStatus } from "../../../contract/alerts";
-import type { Sentence } from "../../../contract/sentence";
+import { channelDefaults, type Channel, type ChannelStatus } from "../../../contract/model/alerts";
+import type { Sentence } from "../../../contract/i18n/message";
 import { request } from "../../api";
 import { useWords } from "../../i18n/words";
 import { ask } from "../../state/store";

@@ -20,9 +20,9 @@ import {
   type Channel,
   type ChannelKind,
   type ChannelStatus,
-} from "../../../contract/alerts";
-import { environments } from "../../../contract/inventory";
-import type { Code, Sentence } from "../../../contract/sentence";
+} from "../../../contract/model/alerts";
+import { environments } from "../../../contract/model/inventory";
+import type { Code, Sentence } from "../../../contract/i18n/message";
 import { request } from "../../api";
 import { useWords } from "../../i18n/words";
 import { useStore } from "../../state/store";

@@ -11,9 +11,9 @@ import {
   YAxis,
   type BarShapeProps,
 } from "recharts";
-import type { BalanceLimits } from "../../../contract/balance-limits";
-import type { Unit } from "../../../contract/figure";
-import { formatUnit } from "../../../contract/format";
+import type { BalanceLimits } from "../../../contract/logic/balance-limits";
+import type { Unit } from "../../../contract/model/figure";
+import { formatUnit } from "../../../contract/i18n/format";
 import { chooseTicks, formatShort } from "../../charts/axis-model";
 import { axisText } from "../../charts/shared";
 import { useWords } from "../../i18n/words";

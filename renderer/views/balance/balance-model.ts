@@ -1,8 +1,8 @@
-import type { Balance } from "../../../contract/balance";
-import { computeLimits, findOutliers, predictShares, readNumber } from "../../../contract/balance-limits";
-import type { Figure } from "../../../contract/figure";
-import { bySeverity } from "../../../contract/level";
-import { rateBalance } from "../../../contract/verdicts";
+import type { Balance } from "../../../contract/model/balance";
+import { computeLimits, findOutliers, predictShares, readNumber } from "../../../contract/logic/balance-limits";
+import type { Figure } from "../../../contract/model/figure";
+import { bySeverity } from "../../../contract/logic/level";
+import { rateBalance } from "../../../contract/logic/verdicts";
 
 export interface ShareBar {
   readonly member: string;

@@ -1,17 +1,17 @@
 import { lazy, Suspense, useMemo, useState, type ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
-import type { Balance, BalancePlan } from "../../../contract/balance";
-import { computeLimits, readNumber } from "../../../contract/balance-limits";
-import { seriesId } from "../../../contract/history";
-import { listMetrics } from "../../../contract/metrics";
-import { judgeBalance, rateBalance } from "../../../contract/verdicts";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Balance, BalancePlan } from "../../../contract/model/balance";
+import { computeLimits, readNumber } from "../../../contract/logic/balance-limits";
+import { seriesId } from "../../../contract/model/history";
+import { listMetrics } from "../../../contract/logic/metrics";
+import { judgeBalance, rateBalance } from "../../../contract/logic/verdicts";
 import { formatShort } from "../../charts/axis-model";
 import { MetricCard } from "../../charts/metric-card";
 import { useWords } from "../../i18n/words";
-import { FigureText } from "../../parts/figure-text";
-import { LevelSign } from "../../parts/level-sign";
-import { PlanButton } from "../../parts/plan-button";
-import { VerdictBanner } from "../../parts/verdict-banner";
+import { FigureText } from "../../components/figure-text";
+import { LevelSign } from "../../components/level-sign";
+import { PlanButton } from "../../components/plan-button";
+import { VerdictBanner } from "../../components/verdict-banner";
 import { listBars, maxBars, pickMeasure, rankBars, type ShareBar } from "./balance-model";
 import { DiskMap } from "./disk-map";
 

@@ -1,9 +1,9 @@
 import type { ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
-import type { Balance } from "../../../contract/balance";
-import { formatUnit } from "../../../contract/format";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Balance } from "../../../contract/model/balance";
+import { formatUnit } from "../../../contract/i18n/format";
 import { useWords } from "../../i18n/words";
-import { PlanButton } from "../../parts/plan-button";
+import { PlanButton } from "../../components/plan-button";
 
 interface DiskMapProps {
   readonly balance: Balance;

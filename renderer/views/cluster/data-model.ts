@@ -1,6 +1,6 @@
-import type { Assessment } from "../../../contract/assessment";
-import type { FactTable, WitnessTable } from "../../../contract/consistency";
-import type { Figure } from "../../../contract/figure";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { FactTable, WitnessTable } from "../../../contract/model/consistency";
+import type { Figure } from "../../../contract/model/figure";
 
 /** Pure. What contradicts itself first, then what nobody could tell, then what agrees. */
 export function byVerdict(tables: readonly WitnessTable[]): readonly WitnessTable[] {

@@ -1,11 +1,11 @@
 import { IconCrown, IconFileText, IconUser } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import { formatUnit } from "../../../contract/format";
-import type { Happening, Takeover } from "../../../contract/story";
+import { formatUnit } from "../../../contract/i18n/format";
+import type { Happening, Takeover } from "../../../contract/logic/story";
 import { useHappeningWords } from "../../i18n/happening-words";
 import { useWords } from "../../i18n/words";
-import { LevelSign } from "../../parts/level-sign";
-import { At, useBriefAge } from "../../parts/time";
+import { LevelSign } from "../../components/level-sign";
+import { At, useBriefAge } from "../../components/time";
 import { Why } from "./why";
 
 const fewest = 6;

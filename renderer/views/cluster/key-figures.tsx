@@ -1,10 +1,10 @@
 import type { ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
-import { listMetrics, type Metric } from "../../../contract/metrics";
+import type { Assessment } from "../../../contract/model/assessment";
+import { listMetrics, type Metric } from "../../../contract/logic/metrics";
 import { formatShort } from "../../charts/axis-model";
 import { useMetricLabel } from "../../charts/shared";
 import { useWords } from "../../i18n/words";
-import { useThen } from "../../parts/clock";
+import { useThen } from "../../state/clock";
 import { go } from "../../state/store";
 import { pickKeyMetrics, summarizeMetric } from "../metrics/key-metrics";
 

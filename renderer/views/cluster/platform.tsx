@@ -1,11 +1,11 @@
 import { Alert, Button } from "@mantine/core";
 import { memo, type ReactElement } from "react";
-import type { ClusterSummary } from "../../../contract/assessment";
-import { saidOf } from "../../../contract/findings";
-import { findNeighbours, type Neighbour } from "../../../contract/platform";
-import { listNames } from "../../../contract/verdicts";
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import { saidOf } from "../../../contract/logic/findings";
+import { findNeighbours, type Neighbour } from "../../../contract/logic/platform";
+import { listNames } from "../../../contract/logic/verdicts";
 import { useWords } from "../../i18n/words";
-import { LevelSign, useIsStale, useLevelNow } from "../../parts/level-sign";
+import { LevelSign, useIsStale, useLevelNow } from "../../components/level-sign";
 import { go, useStore } from "../../state/store";
 
 const maxNeighbours = 12;

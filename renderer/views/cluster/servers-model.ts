@@ -1,7 +1,7 @@
-import type { Assessment } from "../../../contract/assessment";
-import type { Figure } from "../../../contract/figure";
-import type { Level, NamedFigure } from "../../../contract/health";
-import type { Sentence } from "../../../contract/sentence";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Figure } from "../../../contract/model/figure";
+import type { Level, NamedFigure } from "../../../contract/model/health";
+import type { Sentence } from "../../../contract/i18n/message";
 
 /** One member with what was read of it and of its host. */
 export interface ServerRow {

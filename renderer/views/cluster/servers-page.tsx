@@ -1,11 +1,11 @@
 import { Anchor } from "@mantine/core";
 import type { ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
-import type { NodeView } from "../../../contract/health";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { NodeView } from "../../../contract/model/health";
 import { useWords } from "../../i18n/words";
-import { HostLogin } from "../../parts/host-login";
-import { LevelSign } from "../../parts/level-sign";
-import { At } from "../../parts/time";
+import { HostLogin } from "./host-login";
+import { LevelSign } from "../../components/level-sign";
+import { At } from "../../components/time";
 import { go } from "../../state/store";
 import { Servers } from "./servers";
 

@@ -1,11 +1,11 @@
 import { Button, Menu } from "@mantine/core";
 import { IconCheck, IconChevronDown, IconChevronUp, IconColumns3 } from "@tabler/icons-react";
 import { memo, useState, type CSSProperties, type ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
-import type { Figure } from "../../../contract/figure";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Figure } from "../../../contract/model/figure";
 import { useWords } from "../../i18n/words";
-import { FigureText } from "../../parts/figure-text";
-import { LevelSign } from "../../parts/level-sign";
+import { FigureText } from "../../components/figure-text";
+import { LevelSign } from "../../components/level-sign";
 import { useUnchanged } from "../../state/use-unchanged";
 import {
   columnsOf,

@@ -1,13 +1,13 @@
-import type { Assessment } from "../../../contract/assessment";
-import type { Unit } from "../../../contract/figure";
-import type { Level } from "../../../contract/health";
-import type { History } from "../../../contract/history";
-import { bySeverity } from "../../../contract/level";
-import { listMetrics } from "../../../contract/metrics";
-import { dateFormat } from "../../../contract/format";
-import type { Language } from "../../../contract/sentence";
-import type { Span } from "../../parts/history-model";
-import { clockTime } from "../../parts/time-model";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Unit } from "../../../contract/model/figure";
+import type { Level } from "../../../contract/model/health";
+import type { History } from "../../../contract/model/history";
+import { bySeverity } from "../../../contract/logic/level";
+import { listMetrics } from "../../../contract/logic/metrics";
+import { dateFormat } from "../../../contract/i18n/format";
+import type { Language } from "../../../contract/i18n/message";
+import type { Span } from "../../charts/history-model";
+import { clockTime } from "../../charts/time-model";
 
 /** The figure whose course shows how much a cluster has to do, with the series it is the sum of. */
 export interface Load {

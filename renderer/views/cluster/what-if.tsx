@@ -1,7 +1,7 @@
 import { memo, type ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
-import { bySeverity } from "../../../contract/level";
-import type { IfGone, Tolerance } from "../../../contract/tolerance";
+import type { Assessment } from "../../../contract/model/assessment";
+import { bySeverity } from "../../../contract/logic/level";
+import type { IfGone, Tolerance } from "../../../contract/model/tolerance";
 import { useWords } from "../../i18n/words";
 import { useLastTime } from "../recovery/last-time";
 

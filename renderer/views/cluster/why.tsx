@@ -1,13 +1,13 @@
 import { useEffect, useState, type ReactElement } from "react";
-import type { Past } from "../../../contract/past";
-import type { Sentence } from "../../../contract/sentence";
-import type { Takeover } from "../../../contract/story";
-import { visible } from "../../../contract/visible";
-import { whyTakeover, writtenWithinMs } from "../../../contract/why-takeover";
+import type { Past } from "../../../contract/model/past";
+import type { Sentence } from "../../../contract/i18n/message";
+import type { Takeover } from "../../../contract/logic/story";
+import { visible } from "../../../contract/logic/visible";
+import { whyTakeover, writtenWithinMs } from "../../../contract/logic/why-takeover";
 import { request } from "../../api";
 import { useHappeningWords } from "../../i18n/happening-words";
 import { useWords } from "../../i18n/words";
-import { At } from "../../parts/time";
+import { At } from "../../components/time";
 import { useStore } from "../../state/store";
 
 const mostLines = 2_000;

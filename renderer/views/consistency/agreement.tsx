@@ -1,9 +1,9 @@
 import { IconCheck } from "@tabler/icons-react";
 import { memo, type ReactElement } from "react";
-import type { WitnessTable } from "../../../contract/consistency";
+import type { WitnessTable } from "../../../contract/model/consistency";
 import { useWords } from "../../i18n/words";
-import { useEvidence } from "../../parts/evidence-drawer";
-import { FigureText } from "../../parts/figure-text";
+import { useEvidence } from "../../components/evidence-drawer";
+import { FigureText } from "../../components/figure-text";
 import { byVerdict, saidByMost } from "../cluster/data-model";
 
 /** With more servers, each check gets a count in place of a column per server. */

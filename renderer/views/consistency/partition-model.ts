@@ -1,4 +1,4 @@
-import { partitionStates, type PartitionMap } from "../../../contract/consistency";
+import { partitionStates, type PartitionMap } from "../../../contract/model/consistency";
 import { matches } from "../fleet/fleet-model";
 
 const inSync = String(partitionStates.indexOf("in-sync"));

@@ -1,11 +1,11 @@
 import { useElementSize } from "@mantine/hooks";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { memo, useMemo, useRef, useState, type KeyboardEvent, type ReactElement } from "react";
-import type { DataStates, PartitionMap } from "../../../contract/consistency";
+import type { DataStates, PartitionMap } from "../../../contract/model/consistency";
 import { useWords } from "../../i18n/words";
-import { useEvidence } from "../../parts/evidence-drawer";
-import { LevelSign } from "../../parts/level-sign";
-import { SearchField } from "../../parts/search-field";
+import { useEvidence } from "../../components/evidence-drawer";
+import { LevelSign } from "../../components/level-sign";
+import { SearchField } from "../../components/search-field";
 import { findWorstPartition, layOutTopics, readState, type MapLine } from "./partition-model";
 import { StateCounts } from "./state-counts";
 

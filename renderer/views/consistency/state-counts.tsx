@@ -1,8 +1,8 @@
 import type { ReactElement } from "react";
-import { readNumber } from "../../../contract/balance-limits";
-import type { DataStates } from "../../../contract/consistency";
+import { readNumber } from "../../../contract/logic/balance-limits";
+import type { DataStates } from "../../../contract/model/consistency";
 import { useWords } from "../../i18n/words";
-import { FigureText } from "../../parts/figure-text";
+import { FigureText } from "../../components/figure-text";
 
 /** How many partitions or blocks are in each state. A problem state is tinted only while its count is above zero. */
 export function StateCounts({ states }: { readonly states: DataStates }): ReactElement {

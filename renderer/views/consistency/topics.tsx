@@ -1,7 +1,7 @@
 import { memo, useMemo, type ReactElement } from "react";
-import { partitionStates, type PartitionMap } from "../../../contract/consistency";
+import { partitionStates, type PartitionMap } from "../../../contract/model/consistency";
 import { useWords } from "../../i18n/words";
-import { DataTable, type DataColumn } from "../../parts/data-table";
+import { DataTable, type DataColumn } from "../../components/data-table";
 
 type Topic = PartitionMap["topics"][number];
 

@@ -1,16 +1,16 @@
 import { memo, useRef, useState, type ReactElement } from "react";
-import type { ClusterSummary } from "../../../contract/assessment";
-import { saidOf } from "../../../contract/findings";
-import { environments, type Environment } from "../../../contract/inventory";
-import { ageStatus, unknownStatus } from "../../../contract/status";
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import { saidOf } from "../../../contract/logic/findings";
+import { environments, type Environment } from "../../../contract/model/inventory";
+import { ageStatus, unknownStatus } from "../../../contract/model/status";
 import { useWords } from "../../i18n/words";
-import { AutomaticTag } from "../../parts/automatic-tag";
-import { useClock, useThen } from "../../parts/clock";
-import { DayStrip } from "../../parts/day-strip";
-import { LevelSign, useIsStale, useLevelNow } from "../../parts/level-sign";
-import { MutedSign } from "../../parts/mute-menu";
-import { At, useBriefAge } from "../../parts/time";
-import { useFilterKey } from "../../finding/keys";
+import { AutomaticTag } from "../../components/automatic-tag";
+import { useClock, useThen } from "../../state/clock";
+import { DayStrip } from "../../components/day-strip";
+import { LevelSign, useIsStale, useLevelNow } from "../../components/level-sign";
+import { MutedSign } from "../../components/mute-menu";
+import { At, useBriefAge } from "../../components/time";
+import { useFilterKey } from "../../search/keys";
 import { go } from "../../state/store";
 import { matches, type FleetParts } from "./fleet-model";
 

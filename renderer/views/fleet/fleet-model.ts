@@ -1,7 +1,7 @@
-import type { ClusterSummary } from "../../../contract/assessment";
-import type { Level } from "../../../contract/health";
-import { environments, type Environment } from "../../../contract/inventory";
-import { bySeverity } from "../../../contract/level";
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import type { Level } from "../../../contract/model/health";
+import { environments, type Environment } from "../../../contract/model/inventory";
+import { bySeverity } from "../../../contract/logic/level";
 
 export interface EnvironmentGroup<T> {
   /** Null: nobody has said what these are for. */

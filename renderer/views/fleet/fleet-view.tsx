@@ -1,12 +1,12 @@
 import { Button } from "@mantine/core";
 import { IconFileImport, IconPlus } from "@tabler/icons-react";
 import { lazy, Suspense, useMemo, useRef, useState, type ReactElement } from "react";
-import type { ClusterSummary } from "../../../contract/assessment";
-import type { Level } from "../../../contract/health";
-import { levelNow } from "../../../contract/level";
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import type { Level } from "../../../contract/model/health";
+import { levelNow } from "../../../contract/logic/level";
 import { useWords } from "../../i18n/words";
-import { useClock } from "../../parts/clock";
-import { ReportMenu } from "../../parts/report-menu";
+import { useClock } from "../../state/clock";
+import { ReportMenu } from "../../components/report-menu";
 import { useStore } from "../../state/store";
 import { partsOf } from "./fleet-model";
 import { FleetList } from "./fleet-list";
@@ -14,8 +14,8 @@ import { Headline } from "./headline";
 import { IncidentCard } from "./incident-card";
 import { SinceLooked } from "./since-looked";
 
-const AddCluster = lazy(() => import("../add-cluster").then((file) => ({ default: file.AddCluster })));
-const ImportHosts = lazy(() => import("../import-hosts").then((file) => ({ default: file.ImportHosts })));
+const AddCluster = lazy(() => import("../add-cluster/add-cluster").then((file) => ({ default: file.AddCluster })));
+const ImportHosts = lazy(() => import("../hosts/import-hosts").then((file) => ({ default: file.ImportHosts })));
 
 /** More critical clusters than this are rows like others: so many cards are no help. */
 const mostCards = 4;

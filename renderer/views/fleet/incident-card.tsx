@@ -1,15 +1,15 @@
 import { Button } from "@mantine/core";
 import { memo, type ReactElement } from "react";
-import type { ClusterSummary } from "../../../contract/assessment";
-import { saidOf } from "../../../contract/findings";
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import { saidOf } from "../../../contract/logic/findings";
 import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
-import { AutomaticTag } from "../../parts/automatic-tag";
-import { useThen } from "../../parts/clock";
-import { LevelSign, useIsStale } from "../../parts/level-sign";
-import { Muted } from "../../parts/mute-menu";
-import { At, Read, useBriefAge } from "../../parts/time";
-import { EnvironmentTag } from "../../parts/environment-tag";
+import { AutomaticTag } from "../../components/automatic-tag";
+import { useThen } from "../../state/clock";
+import { LevelSign, useIsStale } from "../../components/level-sign";
+import { Muted } from "../../components/mute-menu";
+import { At, Read, useBriefAge } from "../../components/time";
+import { EnvironmentTag } from "../../components/environment-tag";
 import { go } from "../../state/store";
 
 /** A cluster that is down: what, since when, what follows from it, and the one act that helps. */

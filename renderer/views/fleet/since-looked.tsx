@@ -1,9 +1,9 @@
 import { type ReactElement } from "react";
-import type { ClusterSummary } from "../../../contract/assessment";
-import { formatUnit } from "../../../contract/format";
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import { formatUnit } from "../../../contract/i18n/format";
 import { useWords } from "../../i18n/words";
-import { LevelSign } from "../../parts/level-sign";
-import { At } from "../../parts/time";
+import { LevelSign } from "../../components/level-sign";
+import { At } from "../../components/time";
 import { useAllDays, useDaysOf } from "../../state/days";
 import { useLookedAt } from "../../state/looked";
 import { go, lookAt } from "../../state/store";

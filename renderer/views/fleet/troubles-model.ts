@@ -1,5 +1,5 @@
-import type { ClusterSummary } from "../../../contract/assessment";
-import type { LevelSpan } from "../../parts/history-model";
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import type { LevelSpan } from "../../charts/history-model";
 import type { Day } from "../../state/days";
 
 export interface Trouble {

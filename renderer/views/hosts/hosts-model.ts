@@ -1,6 +1,6 @@
-import type { ClusterSummary } from "../../../contract/assessment";
-import type { Level } from "../../../contract/health";
-import { levelOf } from "../../../contract/level";
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import type { Level } from "../../../contract/model/health";
+import { levelOf } from "../../../contract/logic/level";
 
 type HostSummary = NonNullable<ClusterSummary["hosts"]>[number];
 

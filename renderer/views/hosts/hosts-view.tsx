@@ -1,13 +1,13 @@
 import { useThrottledValue } from "@mantine/hooks";
 import { useMemo, type ReactElement } from "react";
-import type { Unit } from "../../../contract/figure";
-import { formatUnit } from "../../../contract/format";
-import { bySeverity, isStale } from "../../../contract/level";
+import type { Unit } from "../../../contract/model/figure";
+import { formatUnit } from "../../../contract/i18n/format";
+import { bySeverity, isStale } from "../../../contract/logic/level";
 import { useWords } from "../../i18n/words";
-import { useClock } from "../../parts/clock";
-import { DataTable, type DataColumn } from "../../parts/data-table";
-import { LevelSign } from "../../parts/level-sign";
-import { At } from "../../parts/time";
+import { useClock } from "../../state/clock";
+import { DataTable, type DataColumn } from "../../components/data-table";
+import { LevelSign } from "../../components/level-sign";
+import { At } from "../../components/time";
 import { go, useStore } from "../../state/store";
 import { listHosts, type HostRow } from "./hosts-model";
 

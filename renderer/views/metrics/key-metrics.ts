@@ -1,5 +1,5 @@
-import { readNumber } from "../../../contract/balance-limits";
-import type { Metric } from "../../../contract/metrics";
+import { readNumber } from "../../../contract/logic/balance-limits";
+import type { Metric } from "../../../contract/logic/metrics";
 
 /** What the operators of each engine watch first: the end of a metric's id. Other engines get `commonKeys`. */
 const keys: Readonly<Record<string, readonly string[]>> = {

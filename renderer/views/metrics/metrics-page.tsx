@@ -1,12 +1,12 @@
 import { useState, type ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
-import { listMetrics, type Metric } from "../../../contract/metrics";
+import type { Assessment } from "../../../contract/model/assessment";
+import { listMetrics, type Metric } from "../../../contract/logic/metrics";
 import { formatShort } from "../../charts/axis-model";
 import { useMetricLabel } from "../../charts/shared";
 import { useChartSpecs } from "../../charts/use-chart-specs";
 import { useWords } from "../../i18n/words";
-import { Then } from "../../parts/clock";
-import { SearchField } from "../../parts/search-field";
+import { Then } from "../../state/clock";
+import { SearchField } from "../../components/search-field";
 import { useUnchanged } from "../../state/use-unchanged";
 import { matches } from "../fleet/fleet-model";
 import { Charts } from "./charts";

@@ -1,11 +1,11 @@
 import { Button, Modal, SegmentedControl } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
-import { automaticKinds, automaticModes, type Automatic, type AutomaticKind } from "../../../contract/automatic";
+import type { Assessment } from "../../../contract/model/assessment";
+import { automaticKinds, automaticModes, type Automatic, type AutomaticKind } from "../../../contract/model/automatic";
 import { request } from "../../api";
 import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
-import { At } from "../../parts/time";
+import { At } from "../../components/time";
 import { ask, useStore } from "../../state/store";
 
 /** What may be done by itself on this cluster, and what was, or would have been. */

@@ -1,5 +1,5 @@
-import type { NamedFigure } from "../../../contract/health";
-import type { History } from "../../../contract/history";
+import type { NamedFigure } from "../../../contract/model/health";
+import type { History } from "../../../contract/model/history";
 
 export interface Lag {
   readonly bytes: number;

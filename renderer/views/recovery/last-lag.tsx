@@ -1,12 +1,12 @@
 import type { ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
-import { formatUnit } from "../../../contract/format";
-import { seriesId } from "../../../contract/history";
-import { handsOver } from "../../../contract/topology-of";
+import type { Assessment } from "../../../contract/model/assessment";
+import { formatUnit } from "../../../contract/i18n/format";
+import { seriesId } from "../../../contract/model/history";
+import { handsOver } from "../../../contract/logic/topology-of";
 import { useWords } from "../../i18n/words";
-import { clockTime } from "../../parts/time-model";
+import { clockTime } from "../../charts/time-model";
 import type { Wanted } from "../../state/place";
-import { useHistory } from "../../parts/use-history";
+import { useHistory } from "../../state/use-history";
 import { lagFigures, lagLast, lagNow, type Lag } from "./lag-model";
 
 const backMs = 86_400_000;

@@ -1,4 +1,4 @@
-import { formatUnit } from "../../../contract/format";
+import { formatUnit } from "../../../contract/i18n/format";
 import { useWords } from "../../i18n/words";
 import { useStore } from "../../state/store";
 

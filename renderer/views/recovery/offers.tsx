@@ -1,11 +1,11 @@
 import { useMemo, type ReactElement } from "react";
-import { actsFor } from "../../../contract/acts";
-import type { Assessment } from "../../../contract/assessment";
-import { worstFirst } from "../../../contract/findings";
-import type { RecoveryOffer, Risk } from "../../../contract/recovery";
+import { actsFor } from "../../../contract/logic/acts";
+import type { Assessment } from "../../../contract/model/assessment";
+import { worstFirst } from "../../../contract/logic/findings";
+import type { RecoveryOffer, Risk } from "../../../contract/model/recovery";
 import type { Wanted } from "../../state/place";
 import { useWords } from "../../i18n/words";
-import { TargetPicker } from "../../parts/target-picker";
+import { TargetPicker } from "../../components/target-picker";
 
 const maxFindings = 20;
 const maxBlockers = 8;

@@ -1,6 +1,6 @@
-import type { Past } from "../../../contract/past";
-import { findPlannedRun, incidentsOf, wasRunningAt, type Incident } from "../../../contract/period";
-import type { RunRecord } from "../../../contract/recovery";
+import type { Past } from "../../../contract/model/past";
+import { findPlannedRun, incidentsOf, wasRunningAt, type Incident } from "../../../contract/model/period";
+import type { RunRecord } from "../../../contract/model/recovery";
 
 /** Pure. The incident that a cluster was in at a moment, as the report counts it; null where it was in none, or nobody looked. */
 export function outageAt(past: Pick<Past, "episodes">, atMs: number): Incident | null {

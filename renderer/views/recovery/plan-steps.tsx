@@ -1,10 +1,10 @@
 import { Button } from "@mantine/core";
 import { IconChevronRight, IconCode } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import type { PlanStep } from "../../../contract/recovery";
-import type { Sentence } from "../../../contract/sentence";
+import type { PlanStep } from "../../../contract/model/recovery";
+import type { Sentence } from "../../../contract/i18n/message";
 import { useWords } from "../../i18n/words";
-import { ShownCommand } from "../../parts/shown-command";
+import { ShownCommand } from "../../components/shown-command";
 
 /** One line a step; what is sent, byte for byte, and what is checked around it is one click away. */
 export function PlanSteps({ steps }: { readonly steps: readonly PlanStep[] }): ReactElement {

@@ -8,15 +8,15 @@ import {
   IconTarget,
 } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import { objectionsSince } from "../../../contract/acts";
-import type { Assessment } from "../../../contract/assessment";
-import type { Plan } from "../../../contract/recovery";
-import type { Sentence } from "../../../contract/sentence";
+import { objectionsSince } from "../../../contract/logic/acts";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Plan } from "../../../contract/model/recovery";
+import type { Sentence } from "../../../contract/i18n/message";
 import { request } from "../../api";
 import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
-import { useClock } from "../../parts/clock";
-import { useBriefAge } from "../../parts/time";
+import { useClock } from "../../state/clock";
+import { useBriefAge } from "../../components/time";
 import { ask, keepRun } from "../../state/store";
 import { ApproveButton, TypedConfirmation } from "./confirm";
 import { LastLag, useLastLag } from "./last-lag";

@@ -1,6 +1,6 @@
 import { NativeSelect } from "@mantine/core";
 import { useState, type ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
+import type { Assessment } from "../../../contract/model/assessment";
 import { useWords } from "../../i18n/words";
 
 /** How to do any of a cluster's recoveries where nothing is at stake. The installed app carries no servers, so it tells the command. */

@@ -1,7 +1,7 @@
 import { Button, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
-import type { RunRecord } from "../../../contract/recovery";
-import { turnsLeftBy } from "../../../contract/turns";
+import type { RunRecord } from "../../../contract/model/recovery";
+import { turnsLeftBy } from "../../../contract/logic/turns";
 import { request } from "../../api";
 import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";

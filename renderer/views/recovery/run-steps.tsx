@@ -8,13 +8,13 @@ import {
   IconPlayerSkipForward,
 } from "@tabler/icons-react";
 import type { ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
-import { formatUnit } from "../../../contract/format";
-import type { RunStep } from "../../../contract/recovery";
+import type { Assessment } from "../../../contract/model/assessment";
+import { formatUnit } from "../../../contract/i18n/format";
+import type { RunStep } from "../../../contract/model/recovery";
 import { useWords } from "../../i18n/words";
-import { useClock } from "../../parts/clock";
-import { ShownCommand } from "../../parts/shown-command";
-import { At } from "../../parts/time";
+import { useClock } from "../../state/clock";
+import { ShownCommand } from "../../components/shown-command";
+import { At } from "../../components/time";
 import { Where } from "./plan-steps";
 
 const signs: Readonly<Record<RunStep["state"], ReactElement>> = {

@@ -1,13 +1,13 @@
 import { Alert } from "@mantine/core";
 import { IconAlertTriangle, IconHelpCircle } from "@tabler/icons-react";
 import type { ReactElement } from "react";
-import type { Assessment } from "../../../contract/assessment";
-import type { RunRecord } from "../../../contract/recovery";
-import { turnsLeftBy } from "../../../contract/turns";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { RunRecord } from "../../../contract/model/recovery";
+import { turnsLeftBy } from "../../../contract/logic/turns";
 import { useActWords } from "../../i18n/act-words";
 import { useWords } from "../../i18n/words";
-import { ShownCommand } from "../../parts/shown-command";
-import { At } from "../../parts/time";
+import { ShownCommand } from "../../components/shown-command";
+import { At } from "../../components/time";
 import { Receipt } from "./receipt";
 import { RunAsks, underWay, type PlanAfter } from "./run-asks";
 import { RunSteps } from "./run-steps";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { SettingValue } from "../../../contract/inventory";
-import { outcome, targetsOf, verdict, type Console } from "../console";
+import type { SettingValue } from "../../../contract/model/inventory";
+import { outcome, targetsOf, verdict, type Console } from "../../../tools/lab/console";
 import { openSite, whyNoSite, type Site } from "./site";
 
 const asPostgres = "runuser -u postgres --";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { runCommand } from "../../../main/cli/command";
-import { openConsole, outcome, verdict } from "../console";
+import { openConsole, outcome, verdict } from "../../../tools/lab/console";
 import { addStandby, installOnSecondAddresses, installPrimary, writeAliases } from "./discovery-setups";
 import { openSite, whyNoSite } from "./site";
 

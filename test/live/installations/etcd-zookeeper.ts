@@ -1,7 +1,7 @@
 // Steps that the installation scenarios of etcd and ZooKeeper share.
-import { say } from "../../../contract/say";
+import { say } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
-import { verdict, type Console } from "../console";
+import { verdict, type Console } from "../../../tools/lab/console";
 
 /** The lab's hosts share one machine, so only the engine's own findings count, and not those about its speed. */
 export function untilHealthy(app: Console) {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { fenceCommand, startCommand } from "../../../main/engine/shared/service";
 import { controlOf } from "../../../main/engine/shared/service-control";
 import { quote } from "../../../main/ssh/quote";
-import { outcome, verdict, type Console } from "../console";
+import { outcome, verdict, type Console } from "../../../tools/lab/console";
 import { findLeader, refusal, untilHealthy, untilStopped } from "./etcd-zookeeper";
 import { dockerRun, openSite, whyNoSite, type Site } from "./site";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Assessment } from "../../../contract/assessment";
-import { targetsOf, type Console } from "../console";
+import type { Assessment } from "../../../contract/model/assessment";
+import { targetsOf, type Console } from "../../../tools/lab/console";
 import { listFindings, recover } from "./postgresql-checks";
 import { openSite, whyNoSite, type Site, type SiteHost } from "./site";
 

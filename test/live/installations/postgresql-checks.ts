@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import type { Assessment } from "../../../contract/assessment";
-import type { RunRecord } from "../../../contract/recovery";
-import { outcome, verdict, type Console } from "../console";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { RunRecord } from "../../../contract/model/recovery";
+import { outcome, verdict, type Console } from "../../../tools/lab/console";
 import { quote, type Installed } from "./postgresql-site";
 import type { Site, SiteHost } from "./site";
 

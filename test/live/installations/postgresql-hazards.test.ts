@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { outcome, targetsOf, type Console } from "../console";
+import { outcome, targetsOf, type Console } from "../../../tools/lab/console";
 import { dockerRun, openSite, whyNoSite } from "./site";
 
 const bin = "/opt/builds/postgresql-17/bin";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { PlanAnswer } from "../../../contract/recovery";
-import { outcome, targetsOf } from "../console";
+import type { PlanAnswer } from "../../../contract/model/recovery";
+import { outcome, targetsOf } from "../../../tools/lab/console";
 import {
   addCluster,
   expectReplication,

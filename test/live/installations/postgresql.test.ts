@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { say } from "../../../contract/say";
+import { say } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import {
   addCluster,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { targetsOf, type Console } from "../console";
+import { targetsOf, type Console } from "../../../tools/lab/console";
 import {
   addCluster,
   cli,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { targetsOf, verdict, type Console } from "../console";
+import { targetsOf, verdict, type Console } from "../../../tools/lab/console";
 import { startLedger } from "../redis-ledger";
 import {
   addCluster,

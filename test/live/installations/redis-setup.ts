@@ -1,7 +1,7 @@
 // Installs Redis and Valkey on blank hosts, and the checks that their scenarios share.
 import { expect } from "vitest";
-import type { Assessment } from "../../../contract/assessment";
-import { outcome, verdict, type Console } from "../console";
+import type { Assessment } from "../../../contract/model/assessment";
+import { outcome, verdict, type Console } from "../../../tools/lab/console";
 import type { Site } from "./site";
 
 export const redis6 = "/opt/builds/redis-server-6.2/bin";

@@ -4,11 +4,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { switchOff, type Ended } from "../../lab/hosts/host";
-import { runInside } from "../../lab/hosts/keeper";
-import { runningLabs, type HostRecord } from "../../lab/hosts/labs";
-import { openLab, startLab, whyNoLab, type Lab } from "../../lab/start-lab";
-import type { Console, openConsole } from "../console";
+import { switchOff, type Ended } from "../../../tools/lab/hosts/host";
+import { runInside } from "../../../tools/lab/hosts/keeper";
+import { runningLabs, type HostRecord } from "../../../tools/lab/hosts/labs";
+import { openLab, startLab, whyNoLab, type Lab } from "../../../tools/lab/start-lab";
+import type { Console, openConsole } from "../../../tools/lab/console";
 
 /** Null if installation scenarios can run on this machine, otherwise the reason to skip them. */
 export const whyNoSite = whyNoLab("blank");
@@ -58,7 +58,7 @@ export async function openSite(): Promise<Site> {
   // Imported here because Playwright's specs use this module too, and vitest cannot be loaded there.
   const { onTestFinished } = await import("vitest");
   // The same holds for the core, whose JSON imports Playwright cannot load.
-  const site = await startSite((await import("../console")).openConsole);
+  const site = await startSite((await import("../../../tools/lab/console")).openConsole);
   onTestFinished(() => site.close());
   return site;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { controlOf } from "../../../main/engine/shared/service-control";
-import { outcome, verdict, type Console } from "../console";
+import { outcome, verdict, type Console } from "../../../tools/lab/console";
 import { findLeader, refusal, untilHealthy, untilStopped } from "./etcd-zookeeper";
 import { dockerRun, openSite, whyNoSite, type Site } from "./site";
 

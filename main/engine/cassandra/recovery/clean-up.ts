@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { layout } from "../../shared/member-process";
 import { servedKeyspaces, type CassandraSnapshot, type Node } from "../snapshot";

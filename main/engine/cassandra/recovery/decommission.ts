@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
 import { noRing, placeIn, type CassandraSnapshot, type Node, type Place } from "../snapshot";

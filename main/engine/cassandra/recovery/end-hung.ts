@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { keepDown } from "../../shared/keep-down";
 import { hungPid, layout, nothingToDo } from "../../shared/member-process";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { conditionsOf, type OfMember } from "../../shared/conditions";
 import { processChecks } from "../../shared/member-process";
 import { countedReplicas } from "../availability";

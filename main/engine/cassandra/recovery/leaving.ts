@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { levelsWeakened, movesFrom, withoutPlace, type Moves } from "../moves";
 import { copiesOf } from "../ring";
 import { servedKeyspaces, type CassandraSnapshot, type Place, type Spread } from "../snapshot";

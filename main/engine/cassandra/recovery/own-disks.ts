@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Effect, Operation, Step } from "../../engine";
 import { rewriteFile } from "../../shared/rewrite-file";
 import type { Node } from "../snapshot";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { OfMember } from "../../shared/conditions";
 import { isAnswer } from "../../shared/member-process";
 import { isHidden, levelsOf, spareAt } from "../availability";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { Condition, Step } from "../../engine";
 import { hungPid, processSteps } from "../../shared/member-process";
 import type { Node } from "../snapshot";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { isServing, ringChangeOf, type CassandraSnapshot, type Node } from "../snapshot";
 
 /** Those that work on all nodes is done to. One that was removed may still be in the inventory, and must not be started with the others. */

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { nothingToDo } from "../../shared/member-process";
 import { turnOf } from "../../shared/one-after-the-other";

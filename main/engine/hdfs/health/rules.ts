@@ -1,4 +1,4 @@
-import type { FindingCode, Subject } from "../../../../contract/health";
+import type { FindingCode, Subject } from "../../../../contract/model/health";
 import type { Detection, HealthRule } from "../../engine";
 import { daemonRules } from "../../shared/hadoop/health";
 import type { ListedDataNode, NameNodeView } from "../name-node";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import { addressIn } from "../../shared/hadoop/configuration";
 import { isLoopback } from "../../shared/loopback";
 import { createUnmonitoredRule } from "../../shared/unmonitored";

@@ -1,4 +1,4 @@
-import type { FindingCode } from "../../../../contract/health";
+import type { FindingCode } from "../../../../contract/model/health";
 import { idleMethod, isKeyListed, usesSsh, worksWithoutSsh, type SshFault } from "../fencing";
 import { lostNameNode } from "../lost";
 import { whyUnfit } from "../probes";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { OfMember, OfProcess } from "../../shared/conditions";
 import { balancersOf, diskPlanOf, leftToMoveBytes, storesOf } from "../fullness";
 import { daemonIn, nameNodeIn, type HdfsSnapshot } from "../snapshot";

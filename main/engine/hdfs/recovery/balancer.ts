@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { byTool, toolObjections } from "../../shared/hadoop/command-line";
 import { layout, nothingToDo } from "../../shared/member-process";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { Effect, Operation, RecoveryAction, Step } from "../../engine";
 import { byTool } from "../../shared/hadoop/command-line";
 import { keepDown } from "../../shared/keep-down";

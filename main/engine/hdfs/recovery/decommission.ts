@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { editStep, type ListToEdit } from "../../shared/hadoop/exclude-file";
 import { whyOthersChange, type Worker } from "../../shared/hadoop/refresh";

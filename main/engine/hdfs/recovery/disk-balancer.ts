@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { byTool, callOrTool, toolObjections } from "../../shared/hadoop/command-line";
 import { addressIn, addressText } from "../../shared/hadoop/configuration";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Effect, RecoveryAction } from "../../engine";
 import { callOrTool } from "../../shared/hadoop/command-line";
 import { layout, nothingToDo } from "../../shared/member-process";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Effect, PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { layout, nothingToDo } from "../../shared/member-process";
 import type { JournalMark } from "../journal-node";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
 import { leadersTurn, oneAfterTheOther, turnOf, turnsBy, type Turn } from "../../shared/one-after-the-other";

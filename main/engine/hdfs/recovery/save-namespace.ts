@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { layout, nothingToDo } from "../../shared/member-process";
 import { activeOf, nameNodeIn, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";

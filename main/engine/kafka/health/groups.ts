@@ -1,5 +1,5 @@
-import type { FindingCode, Subject } from "../../../../contract/health";
-import type { Fact } from "../../../../contract/sentence";
+import type { FindingCode, Subject } from "../../../../contract/model/health";
+import type { Fact } from "../../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../../engine";
 import { behindMs, isLeftAlone, progressOf, standingStill, type Group, type Read } from "../groups";
 import type { KafkaSnapshot } from "../snapshot";

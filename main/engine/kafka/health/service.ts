@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../../engine";
 import { isLoopback } from "../../shared/loopback";
 import { unwatchedBrokers, type KafkaSnapshot } from "../snapshot";

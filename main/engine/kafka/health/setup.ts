@@ -1,4 +1,4 @@
-import type { FindingCode } from "../../../../contract/health";
+import type { FindingCode } from "../../../../contract/model/health";
 import type { Detection, HealthRule } from "../../engine";
 import { whereAnswersDiffer } from "../../shared/member-rule";
 import { markUnmonitoredRule } from "../../shared/unmonitored";

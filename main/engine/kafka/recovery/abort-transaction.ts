@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { nothingToDo } from "../../shared/member-process";
 import { callOf } from "../settings";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction } from "../../engine";
 import { nothingToDo } from "../../shared/member-process";
 import { placedIn, placesIn } from "../placement";

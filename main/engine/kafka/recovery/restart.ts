@@ -1,5 +1,5 @@
-import type { Sentence } from "../../../../contract/sentence";
-import { sentence } from "../../../../contract/sentence";
+import type { Sentence } from "../../../../contract/i18n/message";
+import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { controlObjections, isUnknown, layout, nothingToDo } from "../../shared/member-process";
 import { serverIn, type KafkaSnapshot, type Server, isControllerConfirmed } from "../snapshot";

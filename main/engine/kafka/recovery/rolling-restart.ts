@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { controlObjections, isUnknown, layout, nothingToDo } from "../../shared/member-process";
 import { byRack, namesIn, turnOf } from "../../shared/one-after-the-other";

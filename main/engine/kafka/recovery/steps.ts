@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { KafkaCall } from "../../../probe/probe";
 import type { Step } from "../../engine";
 import { processSteps } from "../../shared/member-process";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import { candidatesOf, listedSynchronous, mayBeCandidates } from "../candidates";
 import { each, evidenceOf, names, whole, wholeOrDoubt, type Rule } from "./rule";
 import { answering, soleLeader } from "../snapshot";

@@ -1,5 +1,5 @@
-import type { FindingCode } from "../../../../contract/health";
-import { sentence } from "../../../../contract/sentence";
+import type { FindingCode } from "../../../../contract/model/health";
+import { sentence } from "../../../../contract/i18n/message";
 import { each, evidenceOf, names, whole, wholeOrDoubt, type Rule } from "./rule";
 import {
   answering,

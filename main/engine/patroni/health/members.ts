@@ -1,5 +1,5 @@
-import type { EvidenceId } from "../../../../contract/figure";
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { EvidenceId } from "../../../../contract/model/figure";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Doubt } from "../../engine";
 import type { MemberStatus } from "../answers";
 import { isUnknown } from "../../shared/member-process";

@@ -1,4 +1,4 @@
-import type { FindingCode, Subject } from "../../../../contract/health";
+import type { FindingCode, Subject } from "../../../../contract/model/health";
 import type { Detection, DoubtfulCode, DoubtfulDetection, HealthRule } from "../../engine";
 import { ofEachMember } from "../../shared/member-rule";
 import type { PatroniMember, PatroniSnapshot } from "../snapshot";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Condition } from "../../engine";
 import { conditionsOf, type OfMember, type OfProcess } from "../../shared/conditions";
 import { layout, processChecks } from "../../shared/member-process";

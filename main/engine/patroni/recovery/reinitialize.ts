@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { nothingToDo } from "../../shared/member-process";
 import { answering, soleLeader, type Answering, type PatroniSnapshot } from "../snapshot";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { Detection, DoubtfulDetection, HealthRule } from "../../engine";
 import { countSynchronous, waitedFor } from "../commits";
 import { followersOfClones } from "../strangers";

@@ -1,5 +1,5 @@
-import type { EvidenceId } from "../../../../contract/figure";
-import { sentence, type Code, type Sentence } from "../../../../contract/sentence";
+import type { EvidenceId } from "../../../../contract/model/figure";
+import { sentence, type Code, type Sentence } from "../../../../contract/i18n/message";
 import type { Doubt, HealthRule } from "../../engine";
 import { isUnknown, unknownAmong } from "../../shared/member-process";
 import { lockCommands } from "../recovery/start-lock";

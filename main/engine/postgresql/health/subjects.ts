@@ -1,4 +1,4 @@
-import type { Subject } from "../../../../contract/health";
+import type { Subject } from "../../../../contract/model/health";
 import type { DoubtfulDetection } from "../../engine";
 import type { PostgresqlServer } from "../../shared/postgresql-server/health";
 import type { Server, ServersSnapshot } from "../snapshot";

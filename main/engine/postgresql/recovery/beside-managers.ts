@@ -1,5 +1,5 @@
-import type { Risk } from "../../../../contract/recovery";
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { Risk } from "../../../../contract/model/recovery";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { ServersSnapshot } from "../snapshot";
 
 /** Whether such a tool is paused nobody tells: while the primary is away it may promote a server of its own choice. */

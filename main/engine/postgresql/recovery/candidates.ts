@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { isLoopback } from "../../shared/loopback";
 import { isDelayed, isReplayPaused, receivedBytes, standbysOf, type Server, type ServersSnapshot } from "../snapshot";
 import { compareTimelines } from "../timelines";

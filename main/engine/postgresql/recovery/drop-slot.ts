@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
 import type { Slot } from "../../shared/postgresql-server/probes";
 import { isLeftOver, solePrimary, standbysOf, usedSlot, type Server, type ServersSnapshot } from "../snapshot";

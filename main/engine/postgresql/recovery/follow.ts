@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { Condition, Effect, Step } from "../../engine";
 import { usedSlot, type Server } from "../snapshot";
 import { findTimeline } from "../timelines";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence, type Code } from "../../../../contract/sentence";
+import { sentence, type Sentence, type Code } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import type { Server, ServersSnapshot } from "../snapshot";
 

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../engine";
 import { usedSlot, type Server, type ServersSnapshot } from "../snapshot";
 import { slotNameOf } from "./steps";

@@ -1,4 +1,4 @@
-import { sentence, type Code } from "../../../../contract/sentence";
+import { sentence, type Code } from "../../../../contract/i18n/message";
 import type { Step } from "../../engine";
 import { formatConnection, parseConnection } from "../conninfo";
 import { wasStandby, type Server } from "../snapshot";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { isLeftOutOf, solePrimary, standbysOf, upstreamOf, type ServersSnapshot } from "../snapshot";
 import { objectionsToHistory } from "../strangers";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { isDelayed, isStreamingFrom, solePrimary, type Server, type ServersSnapshot } from "../snapshot";
 import { holds, layoutOf, otherPrimaryInReach, serverIn } from "./judges";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { parseConnection } from "../conninfo";
 import { rewindFunctions } from "../recovery-probes";
 import type { Server } from "../snapshot";

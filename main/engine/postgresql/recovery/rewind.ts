@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { followsArchive, isLeftOutOf, solePrimary, type Server, type ServersSnapshot } from "../snapshot";
 import { objectionsToHistory } from "../strangers";

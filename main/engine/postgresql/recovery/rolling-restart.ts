@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { oneAfterTheOther, turnsBy } from "../../shared/one-after-the-other";
 import { waitedFor } from "../commits";

@@ -1,4 +1,4 @@
-import { sentence, type Code } from "../../../../contract/sentence";
+import { sentence, type Code } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import type { PreparedTransaction } from "../../shared/postgresql-server/probes";
 import { loginOf } from "../settings";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import { quote } from "../../../ssh/quote";
 import type { Condition, Effect, Operation, Step, WayBack } from "../../engine";
 import { controlOf } from "../../shared/service-control";

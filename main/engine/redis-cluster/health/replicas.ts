@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { Detection } from "../../engine";
 import { numberOf } from "../../shared/figure-of";
 import { isCopying, lastHeardFacts, linkDownFacts, memberSubject } from "../../shared/redis-server/health";

@@ -1,5 +1,5 @@
-import type { Subject } from "../../../../contract/health";
-import { sentence } from "../../../../contract/sentence";
+import type { Subject } from "../../../../contract/model/health";
+import { sentence } from "../../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../../engine";
 import { wherePartlyRead } from "../../shared/member-rule";
 import { memberSubject } from "../../shared/redis-server/health";

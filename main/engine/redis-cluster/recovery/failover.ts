@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction, Step } from "../../engine";
 import { copiesLeftOut } from "../../shared/copies-left-out";
 import { keepDown } from "../../shared/keep-down";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { layout, nothingToDo } from "../../shared/member-process";
 import { isGone, isUndetermined, namesOf } from "../../shared/redis-server/server";

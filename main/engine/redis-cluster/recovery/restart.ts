@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../engine";
 import { isGone } from "../../shared/redis-server/server";
 import { controlObjections, layout, nothingToDo, processSteps } from "../../shared/member-process";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Condition, Effect, RecoveryAction, Step } from "../../engine";
 import type { RedisCall } from "../../../probe/probe";
 import { isUndetermined, infoOf, namesOf } from "../../shared/redis-server/server";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
 import { infoOf, replicationOf } from "../../shared/redis-server/server";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction } from "../../engine";
 import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
 import { leadersTurn, oneAfterTheOther, turnsBy, type Turn } from "../../shared/one-after-the-other";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Effect } from "../../engine";
 import { formatAddress, type Address } from "../../shared/redis-server/address";
 import { rewriteFile } from "../../shared/rewrite-file";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps } from "../../engine";
 import { processSteps } from "../../shared/member-process";
 import { formatAddress, parseAddress } from "../../shared/redis-server/address";

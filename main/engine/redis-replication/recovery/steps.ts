@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
 import type { Condition, PlannedSteps, Step } from "../../engine";
 import { isLoopback } from "../../shared/loopback";

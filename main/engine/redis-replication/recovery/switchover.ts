@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction, Step } from "../../engine";
 import { nothingToDo } from "../../shared/member-process";
 import { canPauseWrites } from "../../shared/redis-server/version";

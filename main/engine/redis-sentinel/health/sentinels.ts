@@ -1,4 +1,4 @@
-import { sentence, type Fact } from "../../../../contract/sentence";
+import { sentence, type Fact } from "../../../../contract/i18n/message";
 import type { Detection, DoubtfulDetection } from "../../engine";
 import { wherePartlyRead } from "../../shared/member-rule";
 import { memberSubject } from "../../shared/redis-server/health";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
 import type { Condition, Effect, Step } from "../../engine";
 import { parseAddress } from "../../shared/redis-server/address";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { Step } from "../../engine";
 import { controlObjections } from "../../shared/member-process";
 import { leadersTurn, oneAfterTheOther, turnsBy } from "../../shared/one-after-the-other";

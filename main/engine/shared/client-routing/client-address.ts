@@ -1,6 +1,6 @@
 // Compares the server that answers at the client address with the leader.
-import type { EvidenceId } from "../../../../contract/figure";
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { EvidenceId } from "../../../../contract/model/figure";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { isSilence } from "../../../probe/probe";
 import type { Detection, HealthRule } from "../../engine";
 import { isLoopback } from "../loopback";

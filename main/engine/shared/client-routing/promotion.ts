@@ -1,5 +1,5 @@
 // Adds the operator's commands, the client address goal and the related warnings to a plan that changes the leader.
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps, Step } from "../../engine";
 import { findWhyUnchecked } from "./client-address";
 import { findLeader, qualify, type RoutedEngine, type RoutedMember } from "./routing";

@@ -1,4 +1,4 @@
-import type { Code } from "../../../../contract/sentence";
+import type { Code } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { RoutingSettings } from "./settings";
 

@@ -1,4 +1,4 @@
-import { sentence, type Catalogue, type Language } from "../../../../contract/sentence";
+import { sentence, type Catalogue, type Language } from "../../../../contract/i18n/message";
 import { NotThere, ParseError, type Probe, type Probes, type Readings } from "../../../probe/probe";
 import type { Engine, MemberReadings, RecoveryAction, SettingFields, Site } from "../../engine";
 import { addressesScript, parseAddresses } from "../host-addresses";

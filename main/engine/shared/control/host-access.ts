@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Command, Limits, NodeAccess, Output } from "../../../ssh/access";
 import { quote } from "../../../ssh/quote";
 import { sudoersFor } from "../../../ssh/shell/sudo";

@@ -1,4 +1,4 @@
-import { redact } from "../../../../contract/redact";
+import { redact } from "../../../../contract/logic/redact";
 import type { Command } from "../../../ssh/access";
 import type { HostProcess } from "../../engine";
 import type { Launch, ServiceControl } from "../service-control";

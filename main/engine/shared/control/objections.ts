@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { ServiceControl } from "../service-control";
 import { startArguments } from "./launch-commands";
 import { findUnitManager, isGeneralUnit } from "./systemd";

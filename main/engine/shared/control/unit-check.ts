@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { pairsOf } from "../../../probe/parse/key-values";
 import type { Command } from "../../../ssh/access";
 import type { Unit } from "../service-control";

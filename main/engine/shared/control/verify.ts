@@ -1,5 +1,5 @@
-import { redact } from "../../../../contract/redact";
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { redact } from "../../../../contract/logic/redact";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { pairsOf } from "../../../probe/parse/key-values";
 import type { Command, Limits, NodeAccess, Output } from "../../../ssh/access";
 import type { Effect } from "../../engine";

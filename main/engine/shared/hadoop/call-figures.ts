@@ -1,6 +1,6 @@
-import type { Unit } from "../../../../contract/figure";
-import type { NamedFigure } from "../../../../contract/health";
-import { sentence } from "../../../../contract/sentence";
+import type { Unit } from "../../../../contract/model/figure";
+import type { NamedFigure } from "../../../../contract/model/health";
+import { sentence } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import { figureOf } from "../figure-of";
 import { orNotReported } from "../not-reported";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { HadoopCall } from "../../../probe/probe";
 import type { Effect, Operation, RecoveryAction, Step } from "../../engine";
 import { toolCommand } from "../control/container";

@@ -1,4 +1,4 @@
-import type { Drawing } from "../../../../contract/topology";
+import type { Drawing } from "../../../../contract/model/topology";
 
 /** One part of a drawing for each kind of daemon, in the order of `names`. */
 export function daemonParts(

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { NotThere, type Probe, type Reading } from "../../../probe/probe";
 import { quote } from "../../../ssh/quote";
 import type { Condition, Step } from "../../engine";

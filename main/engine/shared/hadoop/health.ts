@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { HealthRule } from "../../engine";
 import { unknownAmong, type ProcessMember } from "../member-process";
 import { ofEachMember, wherePartlyRead } from "../member-rule";

@@ -1,5 +1,5 @@
-import type { Figure } from "../../../../contract/figure";
-import type { Reachability } from "../../../../contract/health";
+import type { Figure } from "../../../../contract/model/figure";
+import type { Reachability } from "../../../../contract/model/health";
 import type { Reading } from "../../../probe/probe";
 import { known, missing } from "../figure-of";
 import { notServing, type NotServing, type Witnesses } from "../member-process";

@@ -1,4 +1,4 @@
-import type { Evidence } from "../../../../contract/figure";
+import type { Evidence } from "../../../../contract/model/figure";
 import type { Detection, DoubtfulDetection, HealthRule } from "../../engine";
 import type { Archiving, PostgresqlEngine, PreparedTransaction, Slot } from "./probes";
 import { diskFillerOf, msUntilLost, undeterminedFillerOf, type SlotKeeper } from "./slots";

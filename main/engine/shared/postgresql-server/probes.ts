@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import { availableBytesIn } from "../../../probe/parse/free-space";
 import { parseRows } from "../../../probe/parse/rows";
 import { NotThere, ParseError, type PostgresLogin, type Probe } from "../../../probe/probe";

@@ -1,4 +1,4 @@
-import type { Sentence } from "../../../../contract/sentence";
+import type { Sentence } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { Slot, WalDisk } from "./probes";
 

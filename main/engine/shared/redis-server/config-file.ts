@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import { NotThere, ParseError } from "../../../probe/probe";
 
 /** What a server would load at its next start, apart from command-line options. */

@@ -1,5 +1,5 @@
-import type { SettingValue } from "../../../../contract/inventory";
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { SettingValue } from "../../../../contract/model/inventory";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { DiscoveryAsk, HostProcess } from "../../engine";
 import { parseInfo, type RedisInfo } from "../../../probe/parse/redis-info";
 import { parsePairs } from "../../../probe/parse/redis-lists";

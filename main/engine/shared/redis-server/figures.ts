@@ -1,7 +1,7 @@
-import type { FactTable } from "../../../../contract/consistency";
-import type { Figure, Unit } from "../../../../contract/figure";
-import type { NamedFigure } from "../../../../contract/health";
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import type { FactTable } from "../../../../contract/model/consistency";
+import type { Figure, Unit } from "../../../../contract/model/figure";
+import type { NamedFigure } from "../../../../contract/model/health";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
 import { factTable } from "../fact-table";
 import { figureOf, known, missing, none, nothing } from "../figure-of";

@@ -1,5 +1,5 @@
-import type { FindingCode, Level, Subject } from "../../../../contract/health";
-import type { Fact } from "../../../../contract/sentence";
+import type { FindingCode, Level, Subject } from "../../../../contract/model/health";
+import type { Fact } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
 import type { Detection, Doubt, HealthRule } from "../../engine";
 import { evidenceOf, gained, infoOf, isUndetermined, replicationOf, type RedisServer } from "./server";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
 import { NotThere, ParseError } from "../../../probe/probe";
 import type { NodeAccess } from "../../../ssh/access";

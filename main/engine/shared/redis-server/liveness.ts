@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import { NotThere, ParseError, type Ask, type Probe } from "../../../probe/probe";
 import { quote } from "../../../ssh/quote";
 import { activityScript, parseActivity, type Activity } from "../process-activity";

@@ -1,4 +1,4 @@
-import type { Level } from "../../../../contract/health";
+import type { Level } from "../../../../contract/model/health";
 import type { LogPattern, LogSource } from "../../engine";
 import { controlLogSources } from "../control/logs";
 import type { RedisServerSite } from "./settings";

@@ -1,6 +1,6 @@
-import type { EvidenceId } from "../../../../contract/figure";
-import type { Reachability } from "../../../../contract/health";
-import { sentence } from "../../../../contract/sentence";
+import type { EvidenceId } from "../../../../contract/model/figure";
+import type { Reachability } from "../../../../contract/model/health";
+import { sentence } from "../../../../contract/i18n/message";
 import { parseInfo, type RedisInfo, type RedisReplication } from "../../../probe/parse/redis-info";
 import { parsePairs, parseSlowCalls, type SlowCall } from "../../../probe/parse/redis-lists";
 import { NotThere, ParseError, type Probe, type Reading, type Readings } from "../../../probe/probe";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { OfMember } from "../conditions";
 import { processChecks } from "../member-process";
 import { infoOf, replicationOf, type RedisEngine, type RedisServer } from "./server";

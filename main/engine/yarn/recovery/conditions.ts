@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { conditionsOf, type OfMember } from "../../shared/conditions";
 import { excludeFileChecks, readList, type ListRead, type OfListed } from "../../shared/hadoop/exclude-file";
 import { isUnknown, processChecks } from "../../shared/member-process";

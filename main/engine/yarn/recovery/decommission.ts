@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Effect, PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { callOrTool } from "../../shared/hadoop/command-line";
 import { editStep } from "../../shared/hadoop/exclude-file";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { controlObjections, layout, nothingToDo, processSteps } from "../../shared/member-process";
 import { activeOf, clusterOf, type YarnSnapshot } from "../snapshot";

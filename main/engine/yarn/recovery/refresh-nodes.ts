@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { listText } from "../../shared/hadoop/exclude-file";
 import { refreshOf } from "../../shared/hadoop/refresh";

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../../../contract/sentence";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../engine";
 import { controlObjections, hungPid, isUnknown, layout, nothingToDo, processSteps } from "../../shared/member-process";
 import { activeOf, daemonIn, heirsIn, type AnyDaemon, type YarnSnapshot } from "../snapshot";

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../contract/sentence";
+import { sentence } from "../../../../contract/i18n/message";
 import type { Effect, Step } from "../../engine";
 import { toolCommand } from "../../shared/control/container";
 import { processSteps } from "../../shared/member-process";

@@ -1,0 +1,65 @@
+import type { Balance } from "../model/balance";
+import type { Figure } from "../model/figure";
+
+export interface BalanceLimits {
+  readonly mean: number;
+  /** Null on a side without a limit. */
+  readonly low: number | null;
+  readonly high: number | null;
+}
+
+export function readNumber(figure: Figure | undefined): number | null {
+  return figure?.state === "known" && typeof figure.value === "number" && Number.isFinite(figure.value)
+    ? figure.value
+    : null;
+}
+
+/** The mean and the allowed range of a measure. Null if a share is missing, because the mean of the rest would mislead. */
+export function computeLimits({ shares, tolerance, limits }: Balance): BalanceLimits | null {
+  if (limits !== undefined) return limits;
+  const values = shares.flatMap(({ amount }) => readNumber(amount) ?? []);
+  if (values.length === 0 || shares.some(({ amount }) => amount.state === "missing")) return null;
+  const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
+  return { mean, low: null, high: tolerance === null ? null : mean * tolerance };
+}
+
+/** The members outside the limits, farthest first. Empty unless the engine calls the measure skewed. */
+export function findOutliers(balance: Balance): { readonly above: string[]; readonly below: string[] } {
+  const limits = balance.verdict === "skewed" ? computeLimits(balance) : null;
+  const sorted = balance.shares
+    .flatMap(({ member, amount }) => {
+      const value = readNumber(amount);
+      return value === null ? [] : [{ member, value }];
+    })
+    .sort((one, other) => other.value - one.value);
+  return {
+    above: sorted.filter(({ value }) => value > (limits?.high ?? Infinity)).map(({ member }) => member),
+    below: sorted
+      .filter(({ value }) => value < (limits?.low ?? -Infinity))
+      .map(({ member }) => member)
+      .reverse(),
+  };
+}
+
+/** Each member's share after the plan has run. Empty if there is no plan or its effect on this measure is unknown. */
+export function predictShares({ shares, plan, unit }: Balance): ReadonlyMap<string, number> {
+  if (plan === null) return new Map();
+  if (unit !== "count" && unit !== "bytes")
+    return new Map(shares.flatMap(({ member, after }) => (after === undefined ? [] : [[member, after] as const])));
+  const predicted = new Map(
+    shares.flatMap(({ member, amount }) => {
+      const value = readNumber(amount);
+      return value === null ? [] : [[member, value] as const];
+    }),
+  );
+  for (const { from, to, count, bytes } of plan.moves) {
+    const moved = unit === "count" ? count : readNumber(bytes);
+    const source = predicted.get(from);
+    if (moved === null || source === undefined) return new Map();
+    predicted.set(from, source - moved);
+    const destination = predicted.get(to);
+    if (destination === undefined) return new Map();
+    predicted.set(to, destination + moved);
+  }
+  return predicted;
+}

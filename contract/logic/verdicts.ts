@@ -1,0 +1,249 @@
+import { actsFor } from "./acts";
+import type { Assessment } from "../model/assessment";
+import type { Balance } from "../model/balance";
+import { findOutliers } from "./balance-limits";
+import type { FactTable } from "../model/consistency";
+import { listDownMembers, saidOf } from "./findings";
+import type { Finding, Level } from "../model/health";
+import { bySeverity, levelOf } from "./level";
+import { sentence, type Sentence } from "../i18n/message";
+import { ageStatus, type Status } from "../model/status";
+
+/** The one statement that opens the Balance or Consistency view. */
+export interface Verdict {
+  readonly level: Level;
+  /** A finding is worded by `wordVerdict`, because its wording depends on the catalogue. */
+  readonly headline: Sentence | Finding;
+  readonly details: readonly Sentence[];
+  /** The findings of this aspect, worst first. */
+  readonly findings: readonly Finding[];
+  /** A recovery that helps and can run now. */
+  readonly action: { readonly action: string; readonly target: string } | null;
+}
+
+type Assessed = Pick<Assessment, "level" | "members" | "findings" | "balances" | "consistency" | "recoveries">;
+
+/** The status of a cluster when it was read. */
+export function assessStatus(assessment: Assessed): Status {
+  return {
+    health: assessment.level,
+    balance: judgeBalance(assessment).level,
+    consistency: judgeConsistency(assessment).level,
+  };
+}
+
+/** The status of a cluster at `nowMs`. Stale readings are never "ok". */
+export function assessStatusNow(assessment: Assessment, nowMs: number): Status {
+  return ageStatus(assessStatus(assessment), assessment, nowMs);
+}
+
+export function wordVerdict({ headline }: Verdict, has: (code: string) => boolean): Sentence {
+  return "level" in headline ? saidOf(headline, has) : headline;
+}
+
+/** Findings about where data and roles are placed, by their name within any engine. */
+const placementFindings =
+  /\/(?:BrokerEmpty|LeadersNotPreferred|PartitionsShareRack|DataNodeFull|BlocksMisplaced|VotesOnOneHost|ReplicaBesideMaster|QueueStarved)$/;
+
+/** Findings about the data itself or its replicas, by a part of their name within any engine. */
+const dataFindings = new RegExp(
+  [
+    // Data that is lost, damaged or unavailable.
+    "Blocks(?:Missing|Corrupt|UnderReplicated|Unavailable)|Corrupt|Checksum|Digest|KeysDiffer|RevisionsDiffer|RowsRefused|SlotsUnowned|SlotOpen",
+    "Partitions(?:Offline|ReadOnly|LackReplicas|AtMinimum|NotTold)|Shard(?:NotServed|Without)|LogDirectoryFailed|VolumeFailed",
+    // Replication that lags or has stopped.
+    "Lagging|(?:Replay|Server|Member|Apply|Standby|Timeline|Controllers)Behind|ReplayPaused|StandbySilent|NotStreaming|NotSynced|Unfed",
+    "Replica(?:LinkDown|Astray|Copying)|LastReplicas|LastCopies|Synchronous|SlotLost|Journal(?:NodesSkipped|Empty|QuorumLost)",
+    "TopicNotReplicated|NoDataNode|RepairOverdue|HintsOld|TransactionHangs|PreparedTransactionOld|CutOff",
+    // Members that follow different leaders or histories.
+    "/Two[A-Z]|Split|Disagree|FollowsAnother|Of(?:Ano|O)therCluster|RingOfItsOwn|ServesAlone|MasterNotAsTold",
+    "(?:Views|Lists|Epochs|Schemas|Timeline|Identifier|ClusterId)Differ",
+  ].join("|"),
+);
+
+/** Whether a table describes replicas of the data. The others list work in progress, such as slow calls or consumer groups. */
+export function describesReplicas({ name }: Pick<FactTable, "name">): boolean {
+  return /\/table\.(?:replicas|roles|raft|partitions|lostFiles|shards|openSlots|hints|repairs)$|^(?:hdfs|zookeeper)\/table\.transactions$/.test(
+    name,
+  );
+}
+
+interface Concern {
+  readonly level: Level;
+  readonly headline: Sentence | Finding;
+  readonly details?: readonly Sentence[];
+  readonly action?: Verdict["action"];
+}
+
+export function judgeBalance(assessment: Assessed): Verdict {
+  const { balances } = assessment;
+  const findings = selectFindings(assessment, placementFindings);
+  const concerns = [
+    ...balances.flatMap((balance) => findImbalance(balance, assessment)),
+    ...findings.map((finding) => describeFinding(finding, assessment)),
+    ...balances.flatMap(findUnreadShares),
+    ...(balances.length === 0
+      ? [{ level: "unknown", headline: sentence("report/verdict.balance-none") } as const]
+      : []),
+  ];
+  const limited = balances.filter(({ verdict }) => verdict === "balanced").length;
+  return conclude(
+    concerns,
+    findings,
+    limited > 0
+      ? [sentence("report/verdict.balanced"), sentence("report/verdict.balanced.detail", { count: limited })]
+      : [sentence("report/verdict.no-limit"), sentence("report/verdict.no-limit.detail")],
+  );
+}
+
+/** The level of one measure; null if it has no limit and was read completely. */
+export function rateBalance(balance: Balance): Level | null {
+  if (balance.verdict === "skewed") return balance.goal === "must" || balance.plan !== null ? "degraded" : "watch";
+  if (findUnreadShares(balance).length > 0) return "unknown";
+  return balance.verdict === "balanced" ? "ok" : null;
+}
+
+function findImbalance(balance: Balance, { recoveries }: Assessed): readonly Concern[] {
+  if (balance.verdict !== "skewed") return [];
+  const { measure, plan, shares } = balance;
+  const { above, below } = findOutliers(balance);
+  const offer = recoveries.find(({ action }) => action === plan?.action);
+  const target = offer?.targets.find((one) => one.target === plan?.target);
+  const blockers = [...(offer?.objections ?? []), ...(target?.objections ?? [])];
+  const count = above.length + below.length;
+  return [
+    {
+      level: rateBalance(balance) ?? "watch",
+      headline:
+        count === 0
+          ? sentence("report/verdict.uneven", { measure })
+          : sentence("report/verdict.skewed", { measure, count, all: shares.length }),
+      details: [
+        ...(above.length > 0 ? [sentence("report/verdict.above", { members: listNames(above) })] : []),
+        ...(below.length > 0 ? [sentence("report/verdict.below", { members: listNames(below) })] : []),
+        ...blockers.slice(0, 1),
+      ],
+      action:
+        plan !== null && target !== undefined && blockers.length === 0
+          ? { action: plan.action, target: plan.target }
+          : null,
+    },
+  ];
+}
+
+function findUnreadShares({ measure, shares, verdict }: Balance): readonly Concern[] {
+  // A rate has no value until the second poll. Without a limit, that value could not change the verdict.
+  const unread = shares.flatMap(({ member, amount }) =>
+    amount.state === "missing" && !(verdict === "no-goal" && amount.reason.code.endsWith("needs-two-readings"))
+      ? [{ member, reason: amount.reason }]
+      : [],
+  );
+  const [first] = unread;
+  if (first === undefined && verdict !== "unknown") return [];
+  const members = listNames(unread.map(({ member }) => member));
+  return [
+    {
+      level: "unknown",
+      headline: sentence("report/verdict.balance-unknown"),
+      details:
+        first === undefined
+          ? [sentence("report/verdict.partly-read", { what: measure })]
+          : [sentence("report/verdict.no-value", { what: measure, members })],
+    },
+  ];
+}
+
+export function judgeConsistency(assessment: Assessed): Verdict {
+  const { witnesses, tables, maps, states = [] } = assessment.consistency;
+  // A server that is known to be down explains why its value is missing, and has a recovery.
+  const silent = new Set(
+    witnesses.flatMap((table) => table.witnesses.flatMap(({ member, agrees }) => (agrees === null ? [member] : []))),
+  );
+  const down = assessment.findings.filter((one) => listDownMembers([one]).some((member) => silent.has(member)));
+  const findings = [...selectFindings(assessment, dataFindings), ...down];
+  const unknown = (detail: Sentence): Concern => ({
+    level: "unknown",
+    headline: sentence("report/verdict.consistency-unknown"),
+    details: [detail],
+  });
+  const unread = assessment.members.filter(({ role }) => role.state === "missing").map(({ member }) => member);
+  const counts = states.flatMap((one) => one.counts.map((count) => ({ ...count, of: one.of })));
+  const concerns: readonly Concern[] = [
+    ...findings.map((finding) => describeFinding(finding, assessment)),
+    // The counts also cover what no rule reports, such as the replicas of a host in maintenance.
+    ...counts.flatMap(({ of, state, level, count }): readonly Concern[] => {
+      const what = `report/data.${of}`;
+      if (count.state === "missing") return [unknown(sentence("report/verdict.partly-read", { what }))];
+      if (count.state !== "known" || count.value === 0 || level === "ok") return [];
+      const facts = { what, count: count.value, state: `report/state.${state}` };
+      return [{ level, headline: sentence("report/verdict.in-state", facts) }];
+    }),
+    ...witnesses.flatMap(({ claim, verdict, witnesses: members }): readonly Concern[] => {
+      const name = (agrees: boolean | null): string =>
+        listNames(members.filter((one) => one.agrees === agrees).map(({ member }) => member));
+      if (verdict === "holds") return [];
+      if (verdict === "unknown")
+        return [unknown(sentence("report/verdict.no-response", { claim, members: name(null) }))];
+      const details = [sentence("report/verdict.differs", { claim, members: name(false) })];
+      return [{ level: "degraded", headline: sentence("report/verdict.disagree"), details }];
+    }),
+    ...[...tables.filter(describesReplicas), ...maps]
+      .filter(({ complete }) => !complete)
+      .map(({ name }) => unknown(sentence("report/verdict.partly-read", { what: name }))),
+    // A server whose role was not read may be a second leader.
+    ...(unread.length > 0 ? [unknown(sentence("report/verdict.unread", { members: listNames(unread) }))] : []),
+    ...(witnesses.length === 0 ? [unknown(sentence("report/verdict.nothing-compared"))] : []),
+  ];
+  return conclude(concerns, findings, [
+    sentence("report/verdict.consistent"),
+    sentence("report/verdict.consistent.detail", { count: witnesses.length }),
+  ]);
+}
+
+function selectFindings({ findings }: Assessed, names: RegExp): readonly Finding[] {
+  return findings.filter(({ code }) => names.test(code)).toSorted((one, other) => bySeverity(one.level, other.level));
+}
+
+/** A finding without a recovery of its own is helped by the recovery of its cause. */
+function describeFinding(finding: Finding, { findings, recoveries }: Assessed): Concern {
+  return {
+    level: finding.level,
+    headline: finding,
+    details: finding.reason === undefined ? [] : [finding.reason],
+    // Only the leading concern is asked, which matters with thousands of findings.
+    get action() {
+      if (finding.level === "unknown") return null;
+      const causes = findings.filter(({ code }) => code === finding.explainedBy);
+      const act = [finding, ...causes]
+        .flatMap((one) => actsFor(one, findings, recoveries))
+        .find(({ objections, target }) => objections.length === 0 && target !== null);
+      return act?.target == null ? null : { action: act.action, target: act.target };
+    },
+  };
+}
+
+/** The level is the worst of all concerns. A certain problem leads even if a doubt outranks it, and the doubt follows it. */
+function conclude(
+  concerns: readonly Concern[],
+  findings: readonly Finding[],
+  [headline, detail]: readonly [Sentence, Sentence],
+): Verdict {
+  const sorted = concerns.toSorted((one, other) => bySeverity(one.level, other.level));
+  const [worst] = sorted;
+  if (worst === undefined) return { level: "ok", headline, details: [detail], findings, action: null };
+  const leading = sorted.find(({ level }) => level !== "unknown") ?? worst;
+  return {
+    level: levelOf(concerns),
+    headline: leading.headline,
+    details: [...(leading.details ?? []), ...(leading === worst ? [] : (worst.details ?? []))],
+    findings,
+    action: leading.action ?? null,
+  };
+}
+
+const maxNames = 5;
+
+export function listNames(names: readonly string[]): string {
+  const rest = names.length - maxNames;
+  return names.slice(0, maxNames).join(", ") + (rest > 0 ? ` (+${rest})` : "");
+}

@@ -1,0 +1,59 @@
+import { z } from "zod";
+import { sentenceSchema } from "../i18n/message";
+
+/** One plan that the preflight check asked for. It would work if there are no blockers. */
+export const preflightCheckSchema = z.object({
+  target: z.string(),
+  /** The simulated outage; null if the plan was made for the cluster as it is. */
+  scenario: sentenceSchema.nullable(),
+  blockers: z.array(sentenceSchema),
+  /** The plan's warnings, which may name what planning cannot check. */
+  warnings: z.array(sentenceSchema),
+});
+export type PreflightCheck = z.infer<typeof preflightCheckSchema>;
+
+export const preflightStatusSchema = z.enum(["blocked", "partly", "would-work", "not-checked"]);
+export type PreflightStatus = z.infer<typeof preflightStatusSchema>;
+
+export const preflightRecoverySchema = z.object({
+  action: z.string(),
+  status: preflightStatusSchema,
+  checks: z.array(preflightCheckSchema),
+  /** What blocks the recovery for every target, or why it or some of its targets were not checked. */
+  reasons: z.array(sentenceSchema),
+});
+export type PreflightRecovery = z.infer<typeof preflightRecoverySchema>;
+
+export const preflightSchema = z.object({
+  clusterId: z.string(),
+  name: z.string(),
+  takenAt: z.number(),
+  /** What limits all recoveries, such as read-only mode or a member that is not monitored. */
+  problems: z.array(sentenceSchema),
+  /** The worst first. */
+  recoveries: z.array(preflightRecoverySchema),
+});
+export type Preflight = z.infer<typeof preflightSchema>;
+
+export function countByStatus({ recoveries }: Preflight): Record<"wouldWork" | "blocked" | "notChecked", number> {
+  const count = (...statuses: PreflightStatus[]): number =>
+    recoveries.filter(({ status }) => statuses.includes(status)).length;
+  return { wouldWork: count("would-work"), blocked: count("blocked", "partly"), notChecked: count("not-checked") };
+}
+
+/** The blockers of a recovery, each once, with the targets that it blocks. */
+export function groupBlockers({ checks }: PreflightRecovery) {
+  const groups = new Map<string, { blocker: PreflightCheck["blockers"][number]; targets: Set<string> }>();
+  for (const { target, blockers } of checks)
+    for (const blocker of blockers) {
+      const group = groups.get(JSON.stringify(blocker)) ?? { blocker, targets: new Set<string>() };
+      groups.set(JSON.stringify(blocker), { blocker, targets: group.targets.add(target) });
+    }
+  return [...groups.values()].map(({ blocker, targets }) => ({ blocker, targets: [...targets] }));
+}
+
+/** The targets for which every plan succeeded. */
+export function listWorkingTargets({ checks }: PreflightRecovery): readonly string[] {
+  const blocked = new Set(checks.filter(({ blockers }) => blockers.length > 0).map(({ target }) => target));
+  return [...new Set(checks.map(({ target }) => target))].filter((target) => !blocked.has(target));
+}

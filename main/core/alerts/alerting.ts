@@ -1,0 +1,162 @@
+// Connects the alert dispatcher to the data directory, the key storage and the requests of the window and the CLI.
+import { randomUUID } from "node:crypto";
+import { hostname } from "node:os";
+import { join } from "node:path";
+import { z } from "zod";
+import { channelSchema, inKeyStorage, secretFields, type Channel, type ChannelStatus } from "../../../contract/model/alerts";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Cluster } from "../../../contract/model/inventory";
+import { redact } from "../../../contract/logic/redact";
+import { say, wordsOf } from "../../../contract/i18n/format-message";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { checkChannel, isLiteralSecret } from "../../alerts/channel-check";
+import { createDispatcher } from "../../alerts/dispatcher";
+import { alertStateSchema, emptyAlertState } from "../../alerts/state";
+import type { Wording } from "../../alerts/text";
+import { openDocument, type DamageCare } from "../../store/durable-file";
+import { takeLock, type Lock } from "../../store/lock";
+import { isQuietNow } from "./alarms";
+import { RequestError } from "../ipc/dispatch";
+import { catalogues } from "../catalogue";
+import type { HandlerParts } from "../handlers/handler-parts";
+import { muteAt } from "../handlers/mutes";
+
+type AlertingDeps = Pick<
+  HandlerParts,
+  "core" | "clock" | "inventory" | "preferences" | "mutes" | "vault" | "announce"
+> & {
+  readonly care: Omit<DamageCare<never>, "standIn">;
+};
+
+export interface Alerting {
+  readonly requests: HandlerParts["alerting"]["requests"];
+  notePoll(assessment: Assessment): void;
+  noteRecovery(cluster: Cluster, messages: readonly Sentence[], hasFailed: boolean): void;
+  close(): Promise<void>;
+}
+
+const tickMs = 1_000;
+
+export function startAlerting(deps: AlertingDeps): Alerting {
+  const { core, clock, inventory, preferences, vault, care } = deps;
+  const locate = (file: string): string => join(core.userDataDirectory, file);
+  const channels = openDocument<Channel[]>(locate("alert-channels.json"), z.array(channelSchema), [], care);
+  let lock: Lock | null = null;
+  const readWording = (): Wording => {
+    const { language } = preferences.read();
+    const catalogue = catalogues[language];
+    return {
+      has: (code) => wordsOf(catalogue, code) !== undefined,
+      format: (message) => redact(say(catalogue, language, message)),
+    };
+  };
+  const listStatus = (): ChannelStatus[] => channels.read().map((channel) => dispatcher.readStatus(channel));
+  const dispatcher = createDispatcher({
+    stored: openDocument(locate("alert-queue.json"), alertStateSchema, emptyAlertState, care),
+    readChannels: () => channels.read(),
+    readClusters: () => inventory.read(),
+    readWording,
+    nowMs: () => clock.nowMs(),
+    hostName: hostname(),
+    environment: process.env,
+    readStored: async (channel, field) =>
+      (await vault.find({ kind: "alert-channel", channel, field }))?.toString() ?? null,
+    claimSending: () => {
+      if (!core.watch) return false;
+      try {
+        if (lock?.kind !== "held") lock = takeLock(locate("alert-queue.lock"), randomUUID());
+        return lock.kind === "held";
+      } catch (error) {
+        // A full disk must not silence alerts; the risk is a duplicate from a second process.
+        reportFault(error);
+        return true;
+      }
+    },
+    statusChanged: (status) => deps.announce("alerts:changed", status),
+    storeFailed: reportFault,
+  });
+  const timer = core.watch ? setInterval(() => void dispatcher.tick().catch(reportFault), tickMs) : undefined;
+
+  function findChannel(name: string): Channel {
+    const found = channels.read().find((channel) => channel.name === name);
+    if (found === undefined) throw new RequestError("not-found", sentence("alerts/channel-unknown", { name }));
+    return found;
+  }
+
+  async function moveSecretsToKeyStorage(channel: Channel): Promise<Channel> {
+    const stored = { ...channel };
+    for (const field of secretFields.filter((one) => isLiteralSecret(channel, one))) {
+      if ((await vault.read()).storage.kind === "none")
+        throw new RequestError("refused", sentence("alerts/no-key-storage", { field }));
+      await vault.keep({ kind: "alert-channel", channel: channel.name, field }, Buffer.from(channel[field]));
+      stored[field] = inKeyStorage;
+    }
+    return stored;
+  }
+
+  async function forgetSecrets(before: Channel, after: Channel | null): Promise<void> {
+    for (const field of secretFields.filter((one) => before[one] === inKeyStorage && after?.[one] !== inKeyStorage))
+      await vault.forget({ kind: "alert-channel", channel: before.name, field });
+  }
+
+  return {
+    requests: {
+      "alerts:list": () => Promise.resolve(listStatus()),
+      "alerts:save": async ({ channel, replace }) => {
+        const before = channels.read().find(({ name }) => name === channel.name);
+        const problem =
+          before !== undefined && !replace
+            ? sentence("alerts/channel-exists", { name: channel.name })
+            : checkChannel(channel);
+        if (problem !== null) throw new RequestError("refused", problem);
+        const stored = await moveSecretsToKeyStorage(channel);
+        await channels.update((all) =>
+          [...all.filter(({ name }) => name !== stored.name), stored].sort((one, other) =>
+            one.name.localeCompare(other.name),
+          ),
+        );
+        if (before !== undefined) await forgetSecrets(before, stored);
+        return listStatus();
+      },
+      "alerts:remove": async ({ name }) => {
+        const before = findChannel(name);
+        await channels.update((all) => all.filter((channel) => channel.name !== name));
+        await forgetSecrets(before, null);
+        return listStatus();
+      },
+      "alerts:test": async ({ name }) => {
+        const delivery = await dispatcher.sendTest(findChannel(name));
+        return { problem: delivery.outcome === "delivered" ? (delivery.warning ?? null) : delivery.reason };
+      },
+    },
+    notePoll: (assessment) => {
+      if (channels.read().length === 0) return;
+      const cluster = inventory.read().find(({ clusterId }) => clusterId === assessment.clusterId);
+      if (cluster === undefined) return;
+      const now = new Date(clock.nowMs());
+      // The switch for desktop notifications does not apply to channels.
+      const isQuiet = isQuietNow({ ...preferences.read(), notifies: true }, now.getHours() * 60 + now.getMinutes());
+      const isMuted = muteAt(deps.mutes.read(), cluster.clusterId, now.getTime()) !== null;
+      dispatcher.notePoll({ cluster, assessment, isQuiet, isMuted });
+    },
+    noteRecovery: (cluster, messages, hasFailed) => {
+      const wording = readWording();
+      const text = messages.map((message) => wording.format(message)).join(" ");
+      dispatcher.noteRecovery(cluster, { code: messages[0]?.code ?? "", text, hasFailed });
+    },
+    close: async () => {
+      clearInterval(timer);
+      await dispatcher.close();
+      if (lock?.kind === "held") lock.release();
+    },
+  };
+}
+
+let lastFault = "";
+
+/** Writes each fault once, since the dispatcher would meet it again every second. */
+function reportFault(error: unknown): void {
+  const fault = `alerts: ${redact(String(error))}`;
+  if (fault !== lastFault) console.error(fault);
+  lastFault = fault;
+}

@@ -1,0 +1,94 @@
+// Passwords for a process that nobody attends, such as `evenkeel watch` under systemd.
+import { join } from "node:path";
+import type { Cluster } from "../../../contract/model/inventory";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { readPlainFile } from "../../files/plain-file";
+import type { Prompter } from "../../ssh/prompter";
+import { clusterAt } from "../handlers/cluster";
+
+export interface PasswordEntry {
+  readonly cluster: string;
+  readonly service: string;
+  readonly user: string;
+  readonly password: string;
+}
+
+type PasswordFile = { readonly entries: readonly PasswordEntry[] } | { readonly problem: Sentence };
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const credentialName = "evenkeel-passwords";
+const linePattern = /^((?:[^:\\]|\\.)+):([^:]+):((?:[^:\\]|\\.)*):(.+)$/;
+
+/** Parses lines of `CLUSTER:SERVICE:USER:PASSWORD`. The password is the rest of the line, taken literally. */
+export function parsePasswordFile(path: string, text: string): PasswordFile {
+  const unescape = (field: string): string => field.replace(/\\(.)/g, "$1");
+  const entries: PasswordEntry[] = [];
+  for (const [index, line] of text
+    .replace(/^\uFEFF/, "")
+    .split(/\r?\n/)
+    .entries()) {
+    if (/^\s*(#|$)/.test(line)) continue;
+    const [, cluster = "", service = "", user = "", password] = linePattern.exec(line) ?? [];
+    if (password === undefined) return { problem: sentence("alerts/password-line-invalid", { path, line: index + 1 }) };
+    entries.push({ cluster: unescape(cluster), service: service.toLowerCase(), user: unescape(user), password });
+  }
+  return { entries };
+}
+
+/** Reads the file named by EVENKEEL_PASSWORD_FILE, else the systemd credential `evenkeel-passwords` if there is one. */
+export async function readPasswordFile(environment: Environment): Promise<PasswordFile> {
+  const named = environment["EVENKEEL_PASSWORD_FILE"] || undefined;
+  const credentials = environment["CREDENTIALS_DIRECTORY"];
+  const path = named ?? (credentials === undefined ? undefined : join(credentials, credentialName));
+  if (path === undefined) return { entries: [] };
+  try {
+    const file = await readPlainFile(path, 1 << 20);
+    if (file.kind !== "read")
+      return { problem: sentence("alerts/password-file-unreadable", { path, code: file.kind }) };
+    // systemd protects credentials with an ACL, which shows in the group bits. Windows has no such bits.
+    const isExposed = named !== undefined && process.platform !== "win32" && (file.about.mode & 0o077) !== 0;
+    if (isExposed) return { problem: sentence("alerts/password-file-exposed", { path }) };
+    return parsePasswordFile(path, file.bytes.toString("utf8"));
+  } catch (error) {
+    const code = error instanceof Error && "code" in error ? String(error.code) : "unknown";
+    if (code === "ENOENT" && named === undefined) return { entries: [] };
+    return { problem: sentence("alerts/password-file-unreadable", { path, code }) };
+  }
+}
+
+/** Returns the name of the cluster with a service at this place or, without a target, those of all clusters on the host. */
+export function listClusterNames(clusters: readonly Cluster[], node: string, target: string | null): readonly string[] {
+  const owner = target === null ? null : clusterAt(clusters, { node, target });
+  const onHost = clusters.filter(({ nodes }) => nodes.some((one) => one.node === node));
+  return onHost.filter((cluster) => target === null || cluster === owner).map(({ name }) => name);
+}
+
+/** Answers the first attempt at a service or sudo password from the file, and passes every other prompt on. */
+export function answerFromPasswordFile(
+  next: Prompter,
+  environment: Environment,
+  findClusters: (node: string, target: string | null) => readonly string[],
+  reportProblem: (problem: Sentence) => void,
+): Prompter {
+  return {
+    ask: async (question, signal) => {
+      const isService = question.kind === "engine-password";
+      if ((!isService && question.kind !== "sudo-password") || question.attempt > 1) return next.ask(question, signal);
+      const file = await readPasswordFile(environment);
+      if ("problem" in file) {
+        reportProblem(file.problem);
+        return next.ask(question, signal);
+      }
+      const clusters = findClusters(question.node, isService ? question.target : null);
+      const service = isService ? question.engine.toLowerCase() : "sudo";
+      const entry = file.entries.find(
+        (one) =>
+          (one.cluster === "*" || clusters.includes(one.cluster)) &&
+          // A wildcard never sends a database password to sudo.
+          (one.service === service || (one.service === "*" && isService)) &&
+          (one.user === "*" || (one.user || "default") === (question.user || "default")),
+      );
+      return entry === undefined ? next.ask(question, signal) : { kind: "secret", secret: entry.password, keep: false };
+    },
+  };
+}

@@ -1,0 +1,153 @@
+import { userInfo } from "node:os";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Gives, Takes } from "../../../contract/ipc/channels";
+import type { Cluster } from "../../../contract/model/inventory";
+import type { Mute } from "../../../contract/model/mutes";
+import type { Report, Reported, ReportFormat } from "../../../contract/model/report";
+import { sentence } from "../../../contract/i18n/message";
+import type { Clock } from "../../clock";
+import type { Monitor } from "../../monitor/monitor";
+import type { Runner } from "../../recovery/runner";
+import { buildReport } from "../../report/build-report";
+import { changesSince, lastReport, reportedOf, withReport } from "../../report/since-last";
+import { reportAsHtml, summaryAsHtml } from "../../report/as-html";
+import { figuresAsCsv, reportAsCsv } from "../../report/as-csv";
+import { reportAsJson } from "../../report/as-json";
+import { reportAsMarkdown } from "../../report/as-markdown";
+import { fleetAsHtml, fleetAsJson, fleetAsMarkdown } from "../../report/fleet";
+import { withNamesReplaced } from "../../report/replace-names";
+import { writeWhole, type Document } from "../../store/durable-file";
+import type { PastStore } from "../../store/past";
+import { RequestError } from "../ipc/dispatch";
+import { catalogues } from "../catalogue";
+import type { CoreParts } from "../ipc/port";
+import { convertReport } from "./report-compatibility";
+
+const dayMs = 86_400_000;
+
+interface ReportExportParts {
+  readonly core: CoreParts;
+  readonly clock: Clock;
+  readonly reported: Document<Reported[]>;
+  readonly mutes: Document<Mute[]>;
+  readonly monitor: Monitor;
+  readonly past: PastStore;
+  readonly runner: Runner;
+}
+
+/** Writes the report of a cluster, or of all, to where the person chooses; null when they closed the dialog. */
+export async function exportReport(
+  parts: ReportExportParts,
+  clusters: readonly Cluster[],
+  asked: Takes<"report:export">,
+): Promise<Gives<"report:export">> {
+  const { clusterId, format, language, periodMs = dayMs, isAnonymous = false } = asked;
+  const [one] = clusters;
+  const isWhole = clusterId === null;
+  if (!isWhole && one !== undefined) readOf(parts, one);
+  if (format === "pdf") printerOf(parts.core);
+  const name = isAnonymous || isWhole || one === undefined ? "report" : one.name;
+  const path = await parts.core.shell.chooseSavePath(`${name}.${format}`);
+  if (path === null) return null;
+  // Only now: a person takes their time over the name, and findings and evidence must be of one reading.
+  const read = clusters.filter((cluster) => !isWhole || parts.monitor.latest(cluster.clusterId) !== null);
+  if (read.length === 0) throw new RequestError("unavailable", sentence("request/no-cluster-read"));
+  const untilMs = parts.clock.nowMs();
+  const made = await Promise.all(read.map((cluster) => reportOf(parts, cluster, { language, periodMs, untilMs })));
+  const whole = made.map(({ report }) => report);
+  const reports = isAnonymous ? withNamesReplaced(whole) : whole;
+  const unread = clusters
+    .filter((cluster) => !read.includes(cluster))
+    .map((cluster, at) => (isAnonymous ? `cluster-${read.length + at + 1}` : cluster.name));
+  writeWhole(path, await written(parts.core, format, { reports, unread }, isWhole, asked));
+  await parts.reported.update((kept) => made.reduce((all, { reported }) => withReport(all, reported), kept));
+  return { path };
+}
+
+async function reportOf(
+  parts: ReportExportParts,
+  cluster: Cluster,
+  {
+    language,
+    periodMs,
+    untilMs,
+  }: Pick<Report, "language"> & { readonly periodMs: number | "last"; readonly untilMs: number },
+): Promise<{ readonly report: Report; readonly reported: Reported }> {
+  const { clusterId } = cluster;
+  const assessment = readOf(parts, cluster);
+  const last = lastReport(parts.reported.read(), clusterId, untilMs);
+  const fromMs = toldFrom(cluster, last, periodMs, untilMs);
+  const reported = reportedOf(assessment, untilMs);
+  const report = buildReport({
+    cluster,
+    assessment,
+    past: await parts.past.read(clusterId, fromMs, untilMs),
+    changes: last === null ? null : changesSince(last, reported),
+    mutes: parts.mutes.read().filter((one) => one.clusterId === clusterId && one.untilMs > fromMs),
+    runs: parts.runner.runs(clusterId),
+    journalHead: parts.runner.journalHead(),
+    journalProblem: parts.runner.journalProblem(),
+    evidence: assessment.evidence.flatMap(({ id }) => parts.monitor.evidence(clusterId, id) ?? []),
+    generatedAt: parts.clock.nowMs(),
+    operator: userInfo().username,
+    appVersion: parts.core.version,
+    language,
+  });
+  return { report, reported };
+}
+
+/** Of the whole fleet the first pages; of one cluster its facts and evidence too. */
+function written(
+  core: CoreParts,
+  format: ReportFormat,
+  { reports, unread }: { readonly reports: readonly Report[]; readonly unread: readonly string[] },
+  isWhole: boolean,
+  { schemaVersion = 2, hasEvidence = false }: Takes<"report:export">,
+): string | Promise<Uint8Array> {
+  const [report] = reports;
+  if (report === undefined) throw new Error("a report is of something");
+  const catalogue = catalogues[report.language];
+  const html = (isOnPaper: boolean): string =>
+    isWhole ? fleetAsHtml(reports, catalogue, unread) : reportAsHtml(report, catalogue, isOnPaper);
+  switch (format) {
+    case "html":
+      return html(false);
+    case "pdf":
+      return printerOf(core)(isWhole || hasEvidence ? html(true) : summaryAsHtml(report, catalogue));
+    case "md":
+      return isWhole ? fleetAsMarkdown(reports, catalogue, unread) : reportAsMarkdown(report, catalogue);
+    case "csv":
+      return reportAsCsv(reports, catalogue, unread);
+    case "figures.csv":
+      return figuresAsCsv(reports, catalogue, unread);
+    case "json":
+      return isWhole
+        ? fleetAsJson(
+            reports.map((one) => convertReport(one, schemaVersion)),
+            unread,
+          )
+        : reportAsJson(convertReport(report, schemaVersion));
+  }
+}
+
+/** Pure. Nothing can be told of the time before the cluster was added. */
+export function toldFrom(
+  { addedAt }: Pick<Cluster, "addedAt">,
+  last: Pick<Reported, "untilMs"> | null,
+  periodMs: number | "last",
+  untilMs: number,
+): number {
+  return Math.min(untilMs, Math.max(periodMs === "last" ? (last?.untilMs ?? 0) : untilMs - periodMs, addedAt));
+}
+
+function readOf({ monitor }: ReportExportParts, { clusterId, name }: Cluster): Assessment {
+  const assessment = monitor.latest(clusterId);
+  if (assessment === null)
+    throw new RequestError("unavailable", sentence("request/nothing-read-yet", { cluster: name }));
+  return assessment;
+}
+
+function printerOf({ shell: { printPdf } }: CoreParts): NonNullable<CoreParts["shell"]["printPdf"]> {
+  if (printPdf === null) throw new RequestError("unavailable", sentence("request/no-pdf"));
+  return printPdf;
+}

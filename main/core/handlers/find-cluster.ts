@@ -1,0 +1,141 @@
+import type { KnownCertificate } from "../../../contract/model/certificates";
+import type { Gives, Takes } from "../../../contract/ipc/channels";
+import type { AddressHosts, Discovery, KnownHost, Login, Node, ServiceAccess } from "../../../contract/model/inventory";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { discover } from "../../discover/discover";
+import { inspectProcesses } from "../../discover/processes";
+import { surveyHost } from "../../discover/survey";
+import type { AnyEngine } from "../../engine/engine";
+import { engines } from "../../engine/registry";
+import { reasonOf } from "../../probe/run-probes";
+import { knownHost, listHosts, resolveLogin } from "../../ssh/config/resolve-login";
+import type { SshConfig } from "../../ssh/config/ssh-config";
+import { withImported } from "./imports";
+import { keptLogins, refuseOtherLogin } from "../credentials/logins";
+import type { HandlerParts } from "./handler-parts";
+
+const discoveryCallMs = 10_000;
+/** What every engine together looks for among a host's processes. */
+const processNames = [...new Set(engines.flatMap((engine) => engine.discovery?.processNames ?? []))];
+
+/** Imported hosts stand before aliases of ssh_config, as they do when a login is resolved. */
+export function knownHosts(parts: HandlerParts, config: SshConfig): readonly KnownHost[] {
+  const imported = parts.hosts.read().map(({ name, login }) => knownHost(config, name, login));
+  const names = new Set(imported.map(({ alias }) => alias));
+  return [...imported, ...listHosts(config).filter(({ alias }) => !names.has(alias))];
+}
+
+interface DiscoveryRequest {
+  readonly discoveryId: string;
+  readonly engines: readonly AnyEngine[];
+  /** The first host. Its login is the template for hosts that have none of their own. */
+  readonly login: Login;
+  readonly saved: readonly Node[];
+  readonly added: readonly Login[];
+  readonly service: ServiceAccess;
+  readonly addressHosts: AddressHosts;
+}
+
+/** Looks for the clusters behind one host. */
+export async function findCluster(
+  parts: HandlerParts,
+  { service = { user: "", certFile: "", keyFile: "" }, addressHosts = {}, ...given }: Takes<"discovery:start">,
+): Promise<Gives<"discovery:start">> {
+  refuseOtherLogin(keptLogins(parts.inventory.read()).get(given.login.host), given.login);
+  const request = { ...given, service, addressHosts, engines, saved: [], added: [] };
+  const { added: _added, ...found } = await runDiscovery(parts, request);
+  const first = found.tried.find(({ isReached }) => isReached);
+  if (found.clusters.length > 0 || first === undefined) return found;
+  const titles = engines.map(({ id, messages }) => messages.en[`${id}/title`] ?? id);
+  const lookedFor = sentence("discover/looked-for", { engines: titles.join(", "), processes: processNames.join(", ") });
+  const seen = await surveyHost(parts.access.node(first.node)).catch((error: unknown) => reasonOf(error, first.node));
+  return { ...found, survey: [lookedFor, seen] };
+}
+
+/** `added` in the result holds the node names of the request's added logins. */
+export async function runDiscovery(
+  parts: HandlerParts,
+  { discoveryId, login: seed, saved, service, addressHosts, ...request }: DiscoveryRequest,
+): Promise<Discovery & { readonly added: readonly string[] }> {
+  const startedAt = parts.clock.nowMs();
+  const config = await parts.config();
+  // Read at each host: a login that is changed while a cluster is looked for must not be set back.
+  const kept = (node: string): Login | undefined => keptLogins(parts.inventory.read()).get(node);
+  const resolve = (node: string, login: Login): KnownHost =>
+    knownHost(config, node, withImported(parts.hosts.read(), login));
+  // The cluster's own names come first, so that a saved host is not found again under another alias.
+  const hosts = [
+    ...saved.map(({ node, login }) => resolve(node, login)),
+    ...knownHosts(parts, config),
+    ...[...keptLogins(parts.inventory.read())].map(([node, login]) => resolve(node, login)),
+  ].filter((host, at, all) => all.findIndex(({ alias }) => alias === host.alias) === at);
+  const aliasOf = (name: string): string | null =>
+    (hosts.find(({ alias }) => alias === name) ?? hosts.find(({ hostName }) => hostName === name))?.alias ?? null;
+  const added = request.added.map((login): Node => {
+    const alias = aliasOf(login.host);
+    // An entry in ssh_config has its own route. Any other host is reached like the rest of the cluster.
+    const { user, transport } = seed;
+    const inherited = alias === null ? seed : { ...(user && { user }), ...(transport && { transport }) };
+    return { node: alias ?? login.host, login: { ...inherited, ...login, host: alias ?? login.host } };
+  });
+  const rightsProblems = new Map<string, readonly Sentence[]>();
+  const releases: (() => void)[] = [];
+  const found = await discover(
+    {
+      engines: request.engines,
+      reach: async (node) => {
+        const login = withImported(parts.hosts.read(), kept(node.node) ?? node.login);
+        releases.push(parts.questions.hold(node.node));
+        parts.walks.set(node.node, discoveryId);
+        parts.access.know(node.node, login);
+        // The operator may have fixed what made the last attempt fail.
+        parts.access.retryNow([node.node]);
+        return Promise.resolve({
+          access: parts.access.node(node.node),
+          address: resolveLogin(config, login).hostName,
+        });
+      },
+      aliasOf,
+      knownHosts: hosts.filter(({ problem }) => problem === undefined),
+      addressHosts,
+      asks: (access, address, { addresses }) => ({
+        address,
+        addresses,
+        given: service,
+        processes: oncePer(async () => {
+          const { processes, problems } = await inspectProcesses(access, processNames);
+          rightsProblems.set(access.node, problems);
+          return processes;
+        }),
+        call: (call) => parts.wire.call(access, call, discoveryCallMs),
+        reasonOf: (error) => reasonOf(error, access.node),
+      }),
+      reasonOf,
+      progress: (line) => parts.announce("discovery:progress", { discoveryId, line }),
+    },
+    discoveryId,
+    seed,
+    [...saved, ...added.filter(({ node }) => !saved.some((one) => one.node === node))],
+  ).finally(() => releases.forEach((release) => release()));
+  const withMembers = new Set(found.clusters.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
+  // Hosts that were only checked for an address, or that run nothing, need no open connection. The first one may still be surveyed.
+  const unused = found.tried.slice(1).filter(({ node }) => !withMembers.has(node) && kept(node) === undefined);
+  for (const { node } of unused) if (parts.walks.get(node) === discoveryId) await parts.access.forget(node);
+  const listRights = (hasMembers: boolean): readonly Sentence[] =>
+    [...rightsProblems].flatMap(([node, problems]) => (withMembers.has(node) === hasMembers ? problems : []));
+  // Missing rights explain a host on which nothing was found. On the others they are only worth knowing.
+  const problems = [...listRights(false), ...found.problems];
+  const notes = [...listRights(true), ...parts.certificates.since(startedAt).map(firstSeen)];
+  return { ...found, problems, notes, survey: [], added: added.map(({ node }) => node) };
+}
+
+function firstSeen({ node, service, certificate }: KnownCertificate): Sentence {
+  const { fingerprint, subject, validUntil } = certificate;
+  return sentence("discover/certificate", { node, service, fingerprint, subject, until: validUntil });
+}
+
+/** Asks at the first call and gives the same answer to all. */
+function oncePer<T>(work: () => Promise<T>): () => Promise<T> {
+  let answer: Promise<T> | null = null;
+  return () => (answer ??= work());
+}

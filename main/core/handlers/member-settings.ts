@@ -1,0 +1,111 @@
+import type { Cluster, Member, SettingValue } from "../../../contract/model/inventory";
+import { redact } from "../../../contract/logic/redact";
+import { sentence } from "../../../contract/i18n/message";
+import type { ClusterChange, MemberSettings, SettingsChange } from "../../../contract/model/settings";
+import type { SettingField, SettingFields } from "../../engine/engine";
+import { RequestError } from "../ipc/dispatch";
+
+/** Pure. Every setting of each member, in the order of the engine's fields. */
+export function settingsOf(fields: SettingFields, { members }: Cluster): MemberSettings[] {
+  return members.map(({ member, node, settings, found = {} }) => ({
+    member,
+    node,
+    settings: Object.entries(fields).map(([name, field]) => {
+      const value = settings[name] ?? field.default;
+      const isChanged = Object.hasOwn(found, name);
+      return { name, kind: field.kind, value, found: isChanged ? (found[name] ?? field.default) : value, isChanged };
+    }),
+  }));
+}
+
+/**
+ * Pure. The cluster with what was chosen for some of its members, each still telling what had been found, and what it changes.
+ * Throws RequestError for a name that is not there and for a value that cannot be one.
+ */
+export function withSettings(
+  fields: SettingFields,
+  cluster: Cluster,
+  names: readonly string[],
+  change: SettingsChange,
+): { readonly cluster: Cluster; readonly changes: readonly Pick<ClusterChange, "subject" | "changes">[] } {
+  const unknown = names.find((name) => !cluster.members.some(({ member }) => member === name));
+  if (unknown !== undefined)
+    throw new RequestError("not-found", sentence("request/member-unknown", { name: cluster.name, member: unknown }));
+  for (const [name, value] of Object.entries(change)) check(fields, name, value);
+  const members = cluster.members.map((one) => (names.includes(one.member) ? changed(one, change) : one));
+  const changes = cluster.members.flatMap((before, at) => {
+    const after = members[at] ?? before;
+    const differing = Object.keys(change).filter((name) => before.settings[name] !== after.settings[name]);
+    if (differing.length === 0) return [];
+    const text = (value: SettingValue | undefined): string | null => (value === undefined ? null : String(value));
+    return [
+      {
+        subject: before.member,
+        changes: differing.map((name) => ({
+          name,
+          before: text(before.settings[name]),
+          after: text(after.settings[name]),
+        })),
+      },
+    ];
+  });
+  return { cluster: { ...cluster, members }, changes };
+}
+
+function changed({ found: earlier = {}, ...member }: Member, change: SettingsChange): Member {
+  const settings = new Map(Object.entries(member.settings));
+  const found = new Map(Object.entries(earlier));
+  for (const [name, value] of Object.entries(change)) {
+    const before = (found.has(name) ? found.get(name) : settings.get(name)) ?? null;
+    if (value !== null && value !== before) {
+      found.set(name, before);
+      settings.set(name, value);
+      continue;
+    }
+    found.delete(name);
+    if (before === null) settings.delete(name);
+    else settings.set(name, before);
+  }
+  return {
+    ...member,
+    settings: Object.fromEntries(settings),
+    ...(found.size > 0 && { found: Object.fromEntries(found) }),
+  };
+}
+
+function check(fields: SettingFields, name: string, value: SettingValue | null): void {
+  const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
+  if (field === undefined)
+    throw new RequestError(
+      "not-found",
+      sentence("request/setting-unknown", { setting: name, known: Object.keys(fields).join(", ") }),
+    );
+  if (value !== null && !isOfKind(field, name, value))
+    throw new RequestError("refused", sentence(`request/setting-not-${kindOf(field, name)}`, { setting: name }));
+  if (name.endsWith("Command") && typeof value === "string" && redact(value) !== value)
+    throw new RequestError("refused", sentence("control/command-has-secret", { setting: name }));
+}
+
+function kindOf({ kind }: SettingField, name: string): "text" | "number" | "port" | "flag" {
+  return kind === "number" && /port$/i.test(name) ? "port" : kind;
+}
+
+/** 0 says that there is no such port, where a field's standard says so. */
+function isOfKind(field: SettingField, name: string, value: SettingValue): boolean {
+  switch (kindOf(field, name)) {
+    case "flag":
+      return typeof value === "boolean";
+    case "number":
+      return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
+    case "port":
+      return Number.isInteger(value) && Number(value) >= (field.default === 0 ? 0 : 1) && Number(value) <= 65_535;
+    case "text":
+      // What must be known cannot be set to nothing; what it is sent in is lines.
+      return (
+        typeof value === "string" &&
+        !/\p{Cc}/u.test(value) &&
+        value.length <= 4096 &&
+        !(field.default === null && value === "")
+      );
+  }
+}

@@ -1,0 +1,143 @@
+import { sentence, type Sentence } from "../../../contract/i18n/message";
+import type { Engine, MemberReadings, RecoveryAction, SettingFields } from "../../engine/engine";
+import type { Outage, Simulator } from "../../engine/shared/preflight";
+import { listVersionBlockers } from "../../engine/shared/versions";
+import type { Probes, Reading, Readings } from "../../probe/probe";
+
+/** A plan to ask for. */
+export interface Trial<S> {
+  readonly target: string;
+  readonly scenario: Sentence | null;
+  readonly snapshot: S;
+}
+
+export interface RecoveryTrials<S> {
+  readonly action: string;
+  readonly trials: readonly Trial<S>[];
+  /** Blocks the recovery although there is no target to plan it for. */
+  readonly blockers: readonly Sentence[];
+  readonly notes: readonly Sentence[];
+}
+
+/** Each plan checks its hosts over SSH, and a cluster may have hundreds of members. */
+const maxTrials = 40;
+
+/** Pure. Chooses, for each recovery of an engine, the real or simulated states and the targets to plan it for. */
+export function chooseTrials<F extends SettingFields, P extends Probes, S>(
+  engine: Engine<F, P, S>,
+  members: readonly MemberReadings<F, P>[],
+): readonly RecoveryTrials<S>[] {
+  const simulator = createSimulator(engine, members);
+  const { now } = simulator;
+  const declared = engine.preflight?.outages?.(simulator) ?? [];
+  const names = members.map(({ site }) => site.member);
+  const outages = [...declared, ...listStartOutages(engine.recoveries, simulator, names.slice(0, maxTrials), declared)];
+  const roleObjections: readonly string[] = engine.preflight?.roleObjections ?? [];
+  // Whether an unknown version blocks a recovery depends on its target, so only a plan can say.
+  const { versions } = engine;
+  const versionBlockers = versions?.reported(now).length ? listVersionBlockers(versions, now) : [];
+  return engine.recoveries.map((recovery): RecoveryTrials<S> => {
+    const { action } = recovery;
+    const isRoutine = engine.preflight?.routine.includes(action) === true;
+    const relevant = outages.flatMap((outage) =>
+      outage.recoveries.filter((one) => one.action === action).map(({ targets }) => ({ ...outage, targets })),
+    );
+    const objections = recovery.objections(now);
+    const targets = recovery.targets(now);
+    const current = isRoutine
+      ? targets.filter((one) => !one.objections.some(({ code }) => roleObjections.includes(code)))
+      : targets.filter((one) => objections.length + one.objections.length === 0);
+    const simulated = relevant.map(({ scenario, snapshot, targets: wanted }) =>
+      (wanted ?? recovery.targets(snapshot).map(({ target }) => target)).map((target) => ({
+        target,
+        scenario,
+        snapshot,
+      })),
+    );
+    const all = [...current.map(({ target }) => ({ target, scenario: null, snapshot: now })), ...simulated.flat()];
+    const explainNoTarget = (snapshot: S): readonly Sentence[] => [
+      ...recovery.objections(snapshot),
+      sentence("discover/preflight.no-target"),
+    ];
+    const blockers = [
+      ...(isRoutine && targets.length === 0 ? explainNoTarget(now).slice(0, 1) : []),
+      ...relevant.flatMap(({ snapshot }, at) =>
+        simulated[at]?.length === 0 ? explainNoTarget(snapshot).slice(0, 1) : [],
+      ),
+      ...(all.length === 0 ? versionBlockers : []),
+    ];
+    if (all.length === 0) {
+      const [reason] = [...objections, ...targets.flatMap((one) => one.objections)];
+      const notes =
+        blockers.length > 0 ? [] : [sentence("discover/preflight.not-simulated"), ...(reason ? [reason] : [])];
+      return { action, trials: [], blockers, notes };
+    }
+    const isCut = all.length > maxTrials || (recovery.byItself?.kind === "start" && names.length > maxTrials);
+    const notes = isCut ? [sentence("discover/preflight.sampled", { count: maxTrials })] : [];
+    return { action, trials: all.slice(0, maxTrials), blockers, notes };
+  });
+}
+
+/** Each member is killed in turn, for the recoveries that offer to start it and that the engine's own outages do not cover. */
+function listStartOutages<S>(
+  recoveries: readonly RecoveryAction<S>[],
+  simulator: Simulator<S>,
+  members: readonly string[],
+  declared: readonly Outage<S>[],
+): readonly Outage<S>[] {
+  const covered = new Set(declared.flatMap((outage) => outage.recoveries.map(({ action }) => action)));
+  const starts = recoveries.filter(({ action, byItself }) => byItself?.kind === "start" && !covered.has(action));
+  if (starts.length === 0) return [];
+  return members.map((member) => {
+    const snapshot = simulator.kill([member]);
+    const offered = starts.filter((start) => start.targets(snapshot).some(({ target }) => target === member));
+    return {
+      scenario: sentence("discover/scenario.member-down"),
+      snapshot,
+      recoveries: offered.map(({ action }) => ({ action, targets: [member] })),
+    };
+  });
+}
+
+function createSimulator<F extends SettingFields, P extends Probes, S>(
+  engine: Engine<F, P, S>,
+  members: readonly MemberReadings<F, P>[],
+): Simulator<S> {
+  const simulate = (names: readonly string[], change: (member: MemberReadings<F, P>) => MemberReadings<F, P>): S =>
+    engine.snapshot(members.map((member) => (names.includes(member.site.member) ? change(member) : member)));
+  return {
+    now: engine.snapshot(members),
+    kill: (names, liveness) =>
+      simulate(names, (member) => {
+        const probes: Probes = engine.probes(member.site);
+        const reason = sentence("ssh/dial-refused", {
+          node: member.site.node,
+          target: member.site.member,
+          problem: "Connection refused",
+        });
+        return mapReadings(member, (name, reading) => {
+          // A host that hides its processes would hide their absence too, so a liveness without a value stays as it is.
+          if (name === "liveness" && reading.kind === "value")
+            return { ...reading, value: Object.assign({}, reading.value, liveness, { kind: "not-running" }) };
+          const kind = probes[name]?.ask.kind;
+          return kind === "read" || kind === "run" ? reading : { kind: "failed", reason, evidence: reading.evidence };
+        });
+      }),
+    disconnect: (names) =>
+      simulate(names, (member) => {
+        const reason = sentence("discover/scenario.host-down", { member: member.site.member });
+        const failed = mapReadings(member, (_name, { evidence }) => ({ kind: "failed", reason, evidence }));
+        return { ...failed, reachability: { state: "unreachable", reason, since: 0 } };
+      }),
+  };
+}
+
+function mapReadings<F extends SettingFields, P extends Probes>(
+  member: MemberReadings<F, P>,
+  change: (name: string, reading: Reading<unknown>) => Reading<unknown>,
+): MemberReadings<F, P> {
+  const entries = Object.entries<Reading<unknown>>(member.readings);
+  // The keys are unchanged, which TypeScript cannot follow through Object.entries.
+  const readings = Object.fromEntries(entries.map(([name, reading]) => [name, change(name, reading)])) as Readings<P>;
+  return { ...member, readings };
+}

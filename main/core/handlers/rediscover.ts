@@ -1,0 +1,113 @@
+import type { Takes } from "../../../contract/ipc/channels";
+import type { Cluster, DiscoveredCluster, Rediscovery, ServiceAccess } from "../../../contract/model/inventory";
+import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { mergeDiscovery, type Merged } from "../../discover/merge";
+import type { AnyEngine } from "../../engine/engine";
+import { RequestError, type Handlers } from "../ipc/dispatch";
+import type { ClusterDeskParts } from "./cluster";
+import { runDiscovery } from "./find-cluster";
+import type { HandlerParts } from "./handler-parts";
+import { keptLogins } from "../credentials/logins";
+
+/** "Discover again" and "Add a server": a preview, then a request that saves it. */
+export function createRediscoveryHandlers(
+  parts: HandlerParts,
+  editing: ClusterDeskParts,
+): Pick<Handlers, "discovery:again" | "discovery:apply"> {
+  /** The latest preview of each cluster. */
+  const previews = new Map<string, { readonly discoveryId: string; readonly clusters: readonly DiscoveredCluster[] }>();
+
+  async function preview({ clusterId, logins = [], ...given }: Takes<"discovery:again">): Promise<Rediscovery> {
+    const saved = editing.clusterOf(clusterId);
+    // During a recovery a server may be between a stop and a start, and a new login could replace a connection in use.
+    editing.refuseWhileOpen(saved, "request/settings-recovering");
+    const engine = parts.engineOf(saved);
+    const template = saved.nodes[0]?.login ?? { host: saved.name };
+    const assigned = saved.nodes.flatMap(({ node, addresses = [] }) => addresses.map((one) => [one, node] as const));
+    const { clusters, added, ...found } = await runDiscovery(parts, {
+      discoveryId: given.discoveryId,
+      engines: [engine],
+      login: template,
+      saved: saved.nodes,
+      added: logins,
+      service: given.service ?? inferServiceAccess(engine, saved),
+      addressHosts: { ...Object.fromEntries(assigned), ...given.addressHosts },
+    });
+    previews.set(clusterId, { discoveryId: given.discoveryId, clusters });
+    const merged = mergeDiscovery(saved, clusters);
+    // The list of changes already says that a saved member was not found.
+    const isStoppedMember = ({ code, facts }: Sentence): boolean =>
+      code === "discover/none-there" && saved.nodes.some(({ node }) => node === facts["node"]);
+    const reached = added.filter((node) => found.tried.some((one) => one.node === node && one.isReached));
+    const problems = [
+      ...found.problems.filter((problem) => !isStoppedMember(problem)),
+      ...merged.problems,
+      ...reached.flatMap((node) => explainNotAdded(node, merged, clusters)),
+    ];
+    return { ...found, problems, changes: [...merged.changes] };
+  }
+
+  async function apply({ discoveryId, remove }: Takes<"discovery:apply">): Promise<void> {
+    const [clusterId, found] = [...previews].find(([, one]) => one.discoveryId === discoveryId) ?? [];
+    if (clusterId === undefined || found === undefined)
+      throw new RequestError("not-found", sentence("discover/result-expired"));
+    await parts.inventory.update((all) => {
+      // Merged again under the lock, so that a setting corrected since the preview is preserved.
+      const saved = editing.clusterOf(clusterId);
+      editing.refuseWhileOpen(saved, "request/settings-recovering");
+      const merged = mergeDiscovery(saved, found.clusters);
+      const { nodes, ...cluster } = removeMembers(merged, remove);
+      for (const { member, kind, settings } of merged.changes) {
+        if (kind === "added") editing.note(saved.name, member, [{ name: "member", before: null, after: member }]);
+        if (remove.includes(member))
+          editing.note(saved.name, member, [{ name: "member", before: member, after: null }]);
+        editing.note(saved.name, member, settings);
+      }
+      const logins = keptLogins(all);
+      const next = { ...cluster, nodes: nodes.map((one) => ({ ...one, login: logins.get(one.node) ?? one.login })) };
+      return all.map((one) => (one.clusterId === clusterId ? next : one));
+    });
+    previews.delete(clusterId);
+    editing.changed(editing.clusterOf(clusterId));
+  }
+
+  return { "discovery:again": preview, "discovery:apply": apply };
+}
+
+function explainNotAdded(node: string, merged: Merged, clusters: readonly DiscoveredCluster[]): readonly Sentence[] {
+  if (merged.problems.length > 0 || merged.cluster.members.some((member) => member.node === node)) return [];
+  const members = clusters.flatMap((cluster) => cluster.members.filter((member) => member.node === node));
+  const names = members.map(({ member }) => member).join(", ");
+  return members.length === 0
+    ? [sentence("discover/no-server-on-host", { node })]
+    : [sentence("discover/other-cluster", { members: names, name: merged.cluster.name })];
+}
+
+/** Throws RequestError for a member that is running or unknown, and if none would remain. */
+function removeMembers({ cluster, changes }: Merged, names: readonly string[]): Cluster {
+  const members = cluster.members.filter(({ member }) => !names.includes(member));
+  const refused = names.find(
+    (name) => members.length === 0 || !changes.some(({ member, kind }) => member === name && kind === "not-found"),
+  );
+  if (refused !== undefined) throw new RequestError("refused", sentence("discover/cannot-remove", { member: refused }));
+  return { ...cluster, members, nodes: cluster.nodes.filter(({ node }) => members.some((one) => one.node === node)) };
+}
+
+/** The service account and client certificate with which the saved members are read. */
+function inferServiceAccess(engine: AnyEngine, { members }: Cluster): ServiceAccess {
+  const pick = (name: string, among = members): string =>
+    String(
+      among
+        .map(({ settings }) => settings[name])
+        .find((value) => value !== undefined && value !== "" && value !== engine.settings[name]?.default) ?? "",
+    );
+  // Discovery chooses the user of a Unix socket itself; passing that user would make it connect over TCP.
+  const overTcp = members.filter(({ settings }) => !settings.socketDirectory);
+  // A certificate that differs between members is each server's own, which discovery finds again.
+  const isShared = new Set(members.map(({ settings }) => settings.certFile)).size === 1;
+  return {
+    user: pick("user", overTcp),
+    certFile: isShared ? pick("certFile") : "",
+    keyFile: isShared ? pick("keyFile") : "",
+  };
+}

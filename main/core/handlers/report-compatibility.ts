@@ -1,0 +1,31 @@
+import type { PlanStep } from "../../../contract/model/recovery";
+import type { Report } from "../../../contract/model/report";
+
+export type ReportSchemaVersion = 1 | 2;
+
+type Operation = Pick<PlanStep, "preconditions" | "postconditions">;
+
+/**
+ * Schema 1 of the JSON report called the conditions of a step `stillSafe` and `achieved`. Schema 2 carries them under both names.
+ * Schema 1 has only the old names, and the identifier that scripts written for it check.
+ */
+export function convertReport(report: Report, version: ReportSchemaVersion): object {
+  const addOldKeys = ({ preconditions, postconditions, ...rest }: Operation): object => ({
+    ...rest,
+    ...(version === 2 && { preconditions, postconditions }),
+    stillSafe: preconditions,
+    achieved: postconditions,
+  });
+  const convertStep = (step: PlanStep): object => ({
+    ...addOldKeys(step),
+    undo: step.undo.kind === "by" ? addOldKeys(step.undo) : step.undo,
+  });
+  return {
+    ...report,
+    schema: `evenkeel-report/${version}`,
+    runs: report.runs.map((run) => ({
+      ...run,
+      steps: run.steps.map((one) => ({ ...one, step: convertStep(one.step) })),
+    })),
+  };
+}

@@ -1,0 +1,101 @@
+import { createHash, randomUUID, timingSafeEqual } from "node:crypto";
+import { once } from "node:events";
+import { chmodSync, mkdtempSync, rmSync } from "node:fs";
+import { createServer, type Socket } from "node:net";
+import { hostname, tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import type { Failure, RequestName } from "../../../contract/ipc/channels";
+import { sentence } from "../../../contract/i18n/message";
+import { currentFormat } from "../../files/format-version";
+import { writeWhole } from "../../store/durable-file";
+import { controlFile, controlRequestSchema, receiveLines, sendLine } from "./control-protocol";
+import type { Core } from "./port";
+
+const alwaysServed: readonly RequestName[] = [
+  ...(["damage:read", "preferences:read", "fleet:read", "cluster:refresh", "cluster:read"] as const),
+  ...(["recovery:runs", "recovery:journal", "recovery:stop", "recovery:acknowledge"] as const),
+];
+/** Not served by a single command: it exits when its own run ends, which would cut off a run that it began for another. */
+const servedWhileWatching: readonly RequestName[] = [
+  "recovery:plan",
+  "recovery:plan-undo",
+  "recovery:plan-rest",
+  "recovery:approve",
+  "recovery:resolve",
+];
+
+/** `sun_path` holds 104 bytes on macOS and 108 on Linux, and libuv may cut a longer path without an error. */
+const maxSocketPathBytes = 100;
+
+export interface ControlServerParts {
+  readonly directory: string;
+  readonly core: Pick<Core, "handle" | "onEvent">;
+  readonly isWatching: boolean;
+  /** The socket could not be opened. Monitoring and recoveries go on, and the command line reports that it cannot connect. */
+  readonly failed: (error: unknown) => void;
+}
+
+/** Serves recovery requests to the command line. Only the holder of the journal lock may call this. Returns what closes the socket. */
+export function serveControl({ directory, core, isWatching, failed }: ControlServerParts): () => Promise<void> {
+  const token = randomUUID();
+  const served = isWatching ? [...alwaysServed, ...servedWhileWatching] : alwaysServed;
+  const sockets = new Set<Socket>();
+  const authenticated = new WeakSet<Socket>();
+  const busy: Failure = {
+    ok: false,
+    kind: "refused",
+    sentence: sentence("cli/other-command-running", { pid: String(process.pid), host: hostname() }),
+  };
+  const server = createServer((socket) => {
+    sockets.add(socket.unref());
+    socket.once("close", () => sockets.delete(socket));
+    receiveLines(socket, controlRequestSchema, ({ id, argument, ...request }) => {
+      if (!timingSafeEqual(digest(request.token), digest(token))) return void socket.destroy();
+      authenticated.add(socket);
+      const name = served.find((one) => one === request.name);
+      if (name === undefined) return sendLine(socket, { id, reply: busy });
+      void core.handle(name, argument as never).then((reply) => sendLine(socket, { id, reply }));
+    });
+  }).unref();
+  const stopForwarding = core.onEvent((event, payload) => {
+    if (event !== "run:changed") return;
+    for (const socket of sockets) if (authenticated.has(socket)) sendLine(socket, { event, payload });
+  });
+  const created: string[] = [];
+
+  function chooseAddress(): string {
+    if (process.platform === "win32") return `\\\\.\\pipe\\evenkeel-${randomUUID()}`;
+    const path = resolve(directory, "control.sock");
+    if (Buffer.byteLength(path) <= maxSocketPathBytes) {
+      // Left by a process that was killed.
+      rmSync(path, { force: true });
+      return path;
+    }
+    const scratch = mkdtempSync(join(tmpdir(), "evenkeel-control-"));
+    created.push(scratch);
+    return join(scratch, "control.sock");
+  }
+
+  async function listen(): Promise<void> {
+    const address = chooseAddress();
+    await once(server.listen(address), "listening");
+    server.on("error", failed);
+    if (process.platform !== "win32") chmodSync(address, 0o600);
+    const path = join(directory, controlFile);
+    writeWhole(path, JSON.stringify({ format: currentFormat, address, token }));
+    created.push(path);
+  }
+
+  const listening = listen().catch(failed);
+  return async () => {
+    await listening;
+    stopForwarding();
+    server.close();
+    for (const socket of sockets) socket.destroySoon();
+    for (const path of created) rmSync(path, { recursive: true, force: true });
+  };
+}
+
+function digest(text: string): Buffer {
+  return createHash("sha256").update(text).digest();
+}

@@ -1,0 +1,56 @@
+import { createShellDesk } from "./ask-shell";
+import type { ToCore, ToShell } from "./link";
+import { createCore } from "../core";
+import type { Core } from "./port";
+
+/** The core in a process of its own: whatever it does, the window stays quick, and if it falls the window stays. */
+const port = process.parentPort;
+const tell = (message: ToShell): void => port.postMessage(message);
+
+// Whatever nobody waited for must not end the monitoring of every cluster.
+process.on("unhandledRejection", (error) => console.error(error));
+
+let core: Core | null = null;
+const shell = createShellDesk(tell);
+
+port.on("message", ({ data }: { data: ToCore }) => {
+  switch (data.kind) {
+    case "start":
+      start(data.parts);
+      return;
+    case "request":
+      void core?.handle(data.name, data.argument as never).then((reply) => tell({ kind: "reply", id: data.id, reply }));
+      return;
+    case "power":
+      core?.power(data.state);
+      return;
+    case "close":
+      void (core?.close() ?? Promise.resolve()).finally(() => process.exit(0));
+      return;
+    case "shell-answer":
+      shell.heard(data.id, data.answer);
+      return;
+  }
+});
+
+function start(parts: Extract<ToCore, { kind: "start" }>["parts"]): void {
+  try {
+    core = createCore({
+      ...parts,
+      shell: {
+        keyStorage: {
+          state: () => shell.ask("key-storage", null),
+          protect: async (plain) => Buffer.from(await shell.ask("protect", plain)),
+          unprotect: async (sealed) => Buffer.from(await shell.ask("unprotect", sealed)),
+        },
+        chooseSavePath: (suggestedName) => shell.ask("choose-save-path", suggestedName),
+        chooseOpenPath: () => shell.ask("choose-open-path", null),
+        printPdf: (html) => shell.ask("print-pdf", html),
+      },
+    });
+    core.onEvent((name, payload) => tell({ kind: "event", name, payload }));
+    tell({ kind: "started" });
+  } catch (error) {
+    tell({ kind: "failed", problem: error instanceof Error ? error.message : String(error) });
+  }
+}

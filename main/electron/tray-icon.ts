@@ -1,0 +1,63 @@
+import type { Level } from "../../contract/model/health";
+
+/** Pixels of one side; desktops make it smaller. */
+export const iconSize = 32;
+
+/** Blue, green, red, as bitmaps have them. */
+const colours: Readonly<Record<Level, readonly [number, number, number]>> = {
+  critical: [43, 43, 217],
+  degraded: [12, 89, 232],
+  watch: [0, 122, 184],
+  unknown: [150, 142, 134],
+  ok: [108, 154, 43],
+};
+
+/** Five rows of three dots for each digit, and for the plus of more than nine. */
+const glyphs: Readonly<Record<string, string>> = {
+  "0": "111101101101111",
+  "1": "010110010010111",
+  "2": "111001111100111",
+  "3": "111001111001111",
+  "4": "101101111001001",
+  "5": "111100111001111",
+  "6": "111100111101111",
+  "7": "111001010010010",
+  "8": "111101111101111",
+  "9": "111101111001111",
+  "+": "000010111010000",
+};
+
+/**
+ * Pure. A disc in the colour of the level with the count in it, and a ring where there is nothing to count, as rows of BGRA pixels whose
+ * colours are multiplied by their opacity.
+ */
+export function trayIcon(level: Level, count: number): Buffer {
+  const pixels = Buffer.alloc(iconSize * iconSize * 4);
+  const centre = (iconSize - 1) / 2;
+  const paint = (x: number, y: number, colour: readonly [number, number, number], opacity: number): void =>
+    void pixels.set(
+      [...colour.map((part) => Math.round(part * opacity)), Math.round(255 * opacity)],
+      (y * iconSize + x) * 4,
+    );
+  const within = (distance: number, radius: number): number => Math.min(1, Math.max(0, radius - distance + 0.5));
+  for (let y = 0; y < iconSize; y += 1)
+    for (let x = 0; x < iconSize; x += 1) {
+      const distance = Math.hypot(x - centre, y - centre);
+      const hole = count === 0 ? within(distance, 9) : 0;
+      paint(x, y, colours[level], within(distance, 15) - hole);
+    }
+  const text = count === 0 ? "" : count > 9 ? "9+" : String(count);
+  const dot = text.length > 1 ? 3 : 4;
+  const left = Math.round((iconSize - (text.length * 4 - 1) * dot) / 2);
+  const top = Math.round((iconSize - 5 * dot) / 2);
+  for (const [at, character] of text.split("").entries())
+    for (const [place, isSet] of (glyphs[character] ?? "").split("").entries())
+      for (let part = 0; isSet === "1" && part < dot * dot; part += 1)
+        paint(
+          left + (at * 4 + (place % 3)) * dot + (part % dot),
+          top + Math.floor(place / 3) * dot + Math.floor(part / dot),
+          [255, 255, 255],
+          1,
+        );
+  return pixels;
+}

@@ -1,0 +1,57 @@
+import type { Level } from "../../contract/model/health";
+import { levelPlaces, type History, type HistoryPoint } from "../../contract/model/history";
+
+export interface Span {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** The spans in which nothing was read: wherever two points are further apart than `gapMs`, and before and after them all. */
+export function gapsOf(points: readonly { readonly atMs: number }[], whole: Span, gapMs: number): readonly Span[] {
+  const edges = [whole.fromMs, ...points.map(({ atMs }) => atMs), whole.untilMs];
+  return edges.flatMap((untilMs, at) => {
+    const fromMs = edges[at - 1] ?? untilMs;
+    return untilMs - fromMs > gapMs ? [{ fromMs, untilMs }] : [];
+  });
+}
+
+/** The points in stretches without a gap: a line never runs over a time in which nobody looked. */
+export function stretches<T extends { readonly atMs: number }>(
+  points: readonly T[],
+  gapMs: number,
+): readonly (readonly T[])[] {
+  const found: T[][] = [];
+  for (const point of points) {
+    const last = found.at(-1);
+    const before = last?.at(-1);
+    if (last !== undefined && before !== undefined && point.atMs - before.atMs <= gapMs) last.push(point);
+    else found.push([point]);
+  }
+  return found;
+}
+
+const shortestMs = 300_000;
+
+/** As far back as is asked, but not further than anything was ever read: a young cluster's first minutes fill the chart. */
+export function wholeSpan(history: History, level: string, spanMs: number): Span {
+  const { untilMs } = history;
+  const first = history.series.find(({ series }) => series === level)?.points[0]?.atMs ?? untilMs;
+  return { fromMs: Math.max(untilMs - spanMs, Math.min(first, untilMs - shortestMs)), untilMs };
+}
+
+export interface LevelSpan extends Span {
+  readonly level: Level;
+}
+
+/** One span for each stretch of the same level; between two stretches nothing was read. */
+export function levelSpans(points: readonly HistoryPoint[], stepMs: number, gapMs: number): readonly LevelSpan[] {
+  const spans: LevelSpan[] = [];
+  for (const { atMs, high } of points) {
+    const level = levelPlaces[high] ?? "unknown";
+    const last = spans.at(-1);
+    const joins = last !== undefined && atMs - last.untilMs <= gapMs;
+    if (joins) spans[spans.length - 1] = { ...last, untilMs: last.level === level ? atMs + stepMs : atMs };
+    if (!joins || last.level !== level) spans.push({ level, fromMs: atMs, untilMs: atMs + stepMs });
+  }
+  return spans;
+}

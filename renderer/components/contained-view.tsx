@@ -1,0 +1,50 @@
+import { Alert, Button, Code, Group, Text, Title } from "@mantine/core";
+import { useState, type ReactElement, type ReactNode } from "react";
+import { ErrorBoundary, type FallbackProps } from "react-error-boundary";
+import { redact } from "../../contract/logic/redact";
+import { visible } from "../../contract/logic/visible";
+import { useWords } from "../i18n/words";
+
+/** A part of the window that fails alone: a fault in drawing it is told in its place, and everything around it goes on. `of` names what is shown; another one starts anew. */
+export function ContainedView({ of, children }: { readonly of: string; readonly children: ReactNode }): ReactElement {
+  return (
+    <ErrorBoundary resetKeys={[of]} fallbackRender={(failed) => <Failed of={of} {...failed} />}>
+      {children}
+    </ErrorBoundary>
+  );
+}
+
+function Failed({ of, error, resetErrorBoundary }: FallbackProps & { readonly of: string }): ReactElement {
+  const { word } = useWords();
+  const [copied, setCopied] = useState<"copied" | "not-copied" | null>(null);
+  const problem = error instanceof Error ? error.message : String(error);
+  const details = (): string =>
+    redact([navigator.userAgent, of, error instanceof Error ? error.stack : problem].join("\n"));
+  const copy = (): void =>
+    void navigator.clipboard.writeText(details()).then(
+      () => setCopied("copied"),
+      () => setCopied("not-copied"),
+    );
+  return (
+    <Alert color="red">
+      <Title order={1} size="h4">
+        {word("ui/view-failed")}
+      </Title>
+      <Text size="sm">{word("ui/view-failed.meaning")}</Text>
+      <Code block my="sm">
+        {visible(redact(problem))}
+      </Code>
+      <Group>
+        <Button size="compact-sm" variant="default" onClick={resetErrorBoundary}>
+          {word("ui/view-failed.reload")}
+        </Button>
+        <Button size="compact-sm" variant="default" onClick={copy}>
+          {word("ui/view-failed.copy")}
+        </Button>
+        <Text size="sm" role="status">
+          {copied !== null && word(`ui/view-failed.${copied}`)}
+        </Text>
+      </Group>
+    </Alert>
+  );
+}

@@ -1,0 +1,10 @@
+import type { ReactElement } from "react";
+import type { Environment } from "../../contract/model/inventory";
+import { useWords } from "../i18n/words";
+
+/** What a cluster is for. Production is the one that stands out. */
+export function EnvironmentTag({ environment }: { readonly environment: Environment | null }): ReactElement | null {
+  const { word } = useWords();
+  if (environment === null) return null;
+  return <span className={`tag ${environment}`}>{word(`ui/environment.${environment}`)}</span>;
+}

@@ -1,0 +1,74 @@
+import { Alert, Drawer, Stack, Text } from "@mantine/core";
+import { createContext, useCallback, useContext, useState, type ReactElement, type ReactNode } from "react";
+import type { EvidenceDetail } from "../../contract/model/figure";
+import { request } from "../api";
+import { useWords } from "../i18n/words";
+import { ask } from "../state/store";
+import { ShownCommand } from "./shown-command";
+
+const EvidenceContext = createContext<(evidenceId: string) => void>(() => undefined);
+
+/** Opens the evidence of a figure or finding. */
+export function useEvidence(): (evidenceId: string) => void {
+  return useContext(EvidenceContext);
+}
+
+/** Where a figure comes from: host, what was asked, what was answered, when. */
+export function EvidenceDrawer({
+  clusterId,
+  atMs,
+  children,
+}: {
+  readonly clusterId: string;
+  /** The moment that is shown; null: now. */
+  readonly atMs: number | null;
+  readonly children: ReactNode;
+}): ReactElement {
+  const { word } = useWords();
+  const [shown, setShown] = useState<{ readonly id: string; readonly detail: EvidenceDetail | null } | null>(null);
+  // Hundreds of figures hold it: another one would draw them all again.
+  const show = useCallback(
+    (evidenceId: string): void =>
+      void ask(request("evidence:read", { clusterId, evidenceId, ...(atMs !== null && { atMs }) })).then((detail) =>
+        setShown({ id: evidenceId, detail }),
+      ),
+    [clusterId, atMs],
+  );
+  return (
+    <EvidenceContext.Provider value={show}>
+      {children}
+      <Drawer
+        opened={shown !== null}
+        onClose={() => setShown(null)}
+        position="right"
+        size="xl"
+        title={shown?.id ?? ""}
+        closeButtonProps={{ "aria-label": word("ui/close") }}
+      >
+        {atMs !== null && (
+          <Text size="sm" mb="sm" className="dim">
+            {word("ui/as-of.evidence")}
+          </Text>
+        )}
+        {shown !== null && <Answer detail={shown.detail} />}
+      </Drawer>
+    </EvidenceContext.Provider>
+  );
+}
+
+function Answer({ detail }: { readonly detail: EvidenceDetail | null }): ReactElement {
+  const { word, said } = useWords();
+  if (detail === null) return <Text>{word("ui/answer-not-kept")}</Text>;
+  return (
+    <Stack gap="sm">
+      <Text size="sm">
+        {word("ui/taken", { at: detail.takenAt, took: Math.round(detail.tookMs), size: detail.rawBytes })}
+      </Text>
+      {detail.problem !== null && <Alert color="orange">{said(detail.problem)}</Alert>}
+      <Text fw={600}>{word("ui/asked")}</Text>
+      <ShownCommand text={detail.ask} />
+      <Text fw={600}>{word("ui/answered")}</Text>
+      <ShownCommand text={detail.raw} />
+    </Stack>
+  );
+}

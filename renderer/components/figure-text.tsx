@@ -1,0 +1,28 @@
+import { Tooltip } from "@mantine/core";
+import { memo, type ReactElement } from "react";
+import type { Figure } from "../../contract/model/figure";
+import { useWords } from "../i18n/words";
+import { useEvidence } from "./evidence-drawer";
+
+/** A figure as text that leads to its evidence. One that is missing, or that there is none of, says why, and neither looks like a value. */
+export const FigureText = memo(function FigureText({ figure }: { readonly figure: Figure }): ReactElement {
+  const { known, said, word } = useWords();
+  const show = useEvidence();
+  const { evidence } = figure;
+  const open = evidence === null ? undefined : () => show(evidence);
+  if (figure.state === "known") {
+    return (
+      <button type="button" className={typeof figure.value === "number" ? "figure number" : "figure"} onClick={open}>
+        {known(figure)}
+      </button>
+    );
+  }
+  const reason = said(figure.reason);
+  return (
+    <Tooltip label={reason} multiline maw={420} events={{ hover: true, focus: true, touch: true }}>
+      <button type="button" className={`figure ${figure.state}`} onClick={open} aria-label={reason}>
+        {figure.state === "missing" ? word("ui/missing") : "–"}
+      </button>
+    </Tooltip>
+  );
+});

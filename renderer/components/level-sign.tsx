@@ -1,0 +1,43 @@
+import { IconAlertTriangle, IconCircleCheck, IconCircleX, IconEye, IconHelpCircle } from "@tabler/icons-react";
+import { memo, type ReactElement } from "react";
+import type { Level } from "../../contract/model/health";
+import { isStale, levelNow, type Seen } from "../../contract/logic/level";
+import { useWords } from "../i18n/words";
+import { useClock } from "../state/clock";
+
+const icons = {
+  ok: IconCircleCheck,
+  watch: IconEye,
+  degraded: IconAlertTriangle,
+  critical: IconCircleX,
+  unknown: IconHelpCircle,
+};
+
+/** A level as a sign with its name for those who hear the page; healthy is a small dot. */
+export const LevelSign = memo(function LevelSign({
+  level,
+  size = 16,
+}: {
+  readonly level: Level;
+  readonly size?: number;
+}): ReactElement {
+  const { word } = useWords();
+  const name = word(`ui/level.${level}`);
+  const Icon = icons[level];
+  return level === "ok" ? (
+    <span className="well" role="img" aria-label={name} title={name} />
+  ) : (
+    <span className="sign" data-level={level} role="img" aria-label={name} title={name} style={{ height: size }}>
+      <Icon size={size} aria-hidden style={{ display: "block" }} />
+    </span>
+  );
+});
+
+/** The level of a whole cluster, which grows old by itself. */
+export function useLevelNow(seen: Seen & { readonly level: Level }): Level {
+  return useClock((now) => levelNow(seen, now));
+}
+
+export function useIsStale(seen: Seen): boolean {
+  return useClock((now) => isStale(seen, now));
+}

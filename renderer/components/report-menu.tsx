@@ -1,0 +1,73 @@
+import { Button, Menu } from "@mantine/core";
+import { IconCheck, IconFileText } from "@tabler/icons-react";
+import { useState, type ReactElement } from "react";
+import { numberFormat } from "../../contract/i18n/format";
+import { reportFormatSchema } from "../../contract/model/report";
+import { useWords } from "../i18n/words";
+import { saveReport } from "../state/store";
+
+const periods = [1, 7, 30, "last"] as const;
+
+/** Of which time, for whom and in which format. Without a cluster it is of all. */
+export function ReportMenu({ clusterId }: { readonly clusterId: string | null }): ReactElement {
+  const { word, language } = useWords();
+  const [days, setDays] = useState<(typeof periods)[number]>(periods[0]);
+  const [isAnonymous, setAnonymous] = useState(false);
+  const [hasEvidence, setEvidence] = useState(false);
+  const lengthOf = (one: (typeof periods)[number]): string =>
+    one === "last"
+      ? word("ui/report-since-last")
+      : numberFormat(language, { style: "unit", unit: "day", unitDisplay: "long" }).format(one);
+  return (
+    <Menu>
+      <Menu.Target>
+        <Button variant="default" leftSection={<IconFileText size={14} aria-hidden />}>
+          {word("ui/report")}
+        </Button>
+      </Menu.Target>
+      <Menu.Dropdown>
+        <Menu.Label>{word("ui/report-period")}</Menu.Label>
+        {periods.map((one) => (
+          <Menu.Item
+            key={one}
+            role="menuitemradio"
+            aria-checked={days === one}
+            closeMenuOnClick={false}
+            rightSection={days === one ? <IconCheck size={14} aria-hidden /> : null}
+            onClick={() => setDays(one)}
+          >
+            {lengthOf(one)}
+          </Menu.Item>
+        ))}
+        <Menu.Divider />
+        <Menu.Item
+          role="menuitemcheckbox"
+          aria-checked={isAnonymous}
+          closeMenuOnClick={false}
+          rightSection={isAnonymous ? <IconCheck size={14} aria-hidden /> : null}
+          title={word("ui/report-anonymous.help")}
+          onClick={() => setAnonymous(!isAnonymous)}
+        >
+          {word("ui/report-anonymous")}
+        </Menu.Item>
+        {clusterId !== null && (
+          <Menu.Item
+            role="menuitemcheckbox"
+            aria-checked={hasEvidence}
+            closeMenuOnClick={false}
+            rightSection={hasEvidence ? <IconCheck size={14} aria-hidden /> : null}
+            onClick={() => setEvidence(!hasEvidence)}
+          >
+            {word("ui/report-evidence")}
+          </Menu.Item>
+        )}
+        <Menu.Divider />
+        {reportFormatSchema.options.map((format) => (
+          <Menu.Item key={format} onClick={() => void saveReport(clusterId, format, days, isAnonymous, hasEvidence)}>
+            {word(`ui/export-${format}`)}
+          </Menu.Item>
+        ))}
+      </Menu.Dropdown>
+    </Menu>
+  );
+}

@@ -1,0 +1,75 @@
+import { Button, Select } from "@mantine/core";
+import { useState, type ReactElement } from "react";
+import type { RecoveryOffer } from "../../contract/model/recovery";
+import { useActWords } from "../i18n/act-words";
+import { useWords } from "../i18n/words";
+import type { Wanted } from "../state/place";
+
+interface TargetPickerProps {
+  readonly offer: RecoveryOffer;
+  /** Selected until the user picks another. */
+  readonly suggested: string;
+  readonly isBlocked?: boolean;
+  readonly plan: (wanted: Wanted) => void;
+}
+
+/** The rest of a longer list is reached by typing. */
+const maxOptions = 100;
+
+/** One button for a recovery, with a searchable list of its targets. A blocked target stays in the list with its reason. */
+export function TargetPicker({ offer, suggested, isBlocked = false, plan }: TargetPickerProps): ReactElement {
+  const { word, said } = useWords();
+  const { title, targetName } = useActWords();
+  const [picked, pick] = useState<string | null>(null);
+  const { action, targets } = offer;
+  // A picked target that becomes blocked disables the button. It is never replaced by another.
+  const target = picked ?? suggested;
+  const blockers = new Map(targets.map((one) => [one.target, one.objections]));
+  const isOpen = offer.objections.length === 0 && blockers.get(target)?.length === 0;
+  const options = [...blockers]
+    .map(([value, objections]) => ({ value, label: targetName(value), disabled: objections.length > 0 }))
+    .sort((one, other) => Number(one.disabled) - Number(other.disabled));
+  return (
+    <span className="row right">
+      {targets.length === 1 ? (
+        <span className="cut" title={target}>
+          {targetName(target)}
+        </span>
+      ) : (
+        <Select
+          size="xs"
+          w={170}
+          searchable
+          allowDeselect={false}
+          limit={maxOptions}
+          aria-label={word("ui/target-of", { action })}
+          nothingFoundMessage={word("ui/find.nothing")}
+          comboboxProps={{ width: 340, position: "bottom-end", keepMounted: false }}
+          data={options}
+          value={target}
+          onChange={pick}
+          onFocus={(event) => event.currentTarget.select()}
+          renderOption={({ option }) => (
+            <span>
+              {option.label}
+              <span className="small" style={{ display: "block" }}>
+                {(blockers.get(option.value) ?? []).map(said).join(" ")}
+              </span>
+            </span>
+          )}
+        />
+      )}
+      <Button
+        variant="default"
+        size="compact-sm"
+        flex="none"
+        disabled={isBlocked || !isOpen}
+        aria-label={title({ action, target })}
+        title={title({ action, target })}
+        onClick={() => plan({ action, target })}
+      >
+        {word("ui/plan-it")}
+      </Button>
+    </span>
+  );
+}

@@ -1,0 +1,44 @@
+import type { ReactElement } from "react";
+import { formatUnit } from "../../contract/i18n/format";
+import { isOfTheFuture, isStale, type Seen } from "../../contract/logic/level";
+import { useWords } from "../i18n/words";
+import { briefAge, clockTime } from "../charts/time-model";
+import { useClock } from "../state/clock";
+
+/** How long something has been so, in its greatest unit. */
+export function useBriefAge(sinceMs: number): string {
+  const { language } = useWords();
+  return useClock((now) => briefAge(now - sinceMs, language));
+}
+
+/** A moment on the person's own clock, with the one that logs tell on the hover. */
+export function At({
+  atMs,
+  withSeconds = false,
+}: {
+  readonly atMs: number;
+  readonly withSeconds?: boolean;
+}): ReactElement {
+  const { language } = useWords();
+  const text = useClock((now) => clockTime(atMs, now, language, withSeconds));
+  return (
+    <time className="nowrap" dateTime={new Date(atMs).toISOString()} title={formatUnit(atMs, "instant", language)}>
+      {text}
+    </time>
+  );
+}
+
+/** When a cluster was read, and a warning in plain sight once that is too long ago. */
+export function Read({ takenAt, staleAfterMs }: Seen): ReactElement {
+  const { word, language } = useWords();
+  const text = useClock((now) => {
+    if (takenAt === null) return word("ui/never");
+    if (isOfTheFuture(takenAt, now)) return word("ui/stale-clock");
+    const ageMs = Math.floor(Math.max(0, now - takenAt) / 1_000) * 1_000;
+    if (isStale({ takenAt, staleAfterMs }, now))
+      return word("ui/stale", { age: formatUnit(ageMs, "duration", language) });
+    return ageMs < 1_000 ? word("ui/just-now") : word("ui/ago", { age: formatUnit(ageMs, "duration", language) });
+  });
+  const old = useClock((now) => takenAt !== null && isStale({ takenAt, staleAfterMs }, now));
+  return <span className={old ? "tag stale" : "dim small nowrap"}>{text}</span>;
+}

@@ -1,0 +1,151 @@
+import { Alert, Anchor, Card, Group, Stack, Table, Text, Title } from "@mantine/core";
+import { useId, type ReactElement } from "react";
+import type { SlotMap } from "../../../contract/model/consistency";
+import { formatUnit } from "../../../contract/i18n/format";
+import type { MemberView } from "../../../contract/model/health";
+import { useWords } from "../../i18n/words";
+import { useEvidence } from "../evidence-drawer";
+import { FigureText } from "../figure-text";
+import { looks, ringOf } from "./slot-ring-model";
+
+const colours = ["blue", "teal", "violet", "yellow", "cyan", "indigo", "lime", "grape"];
+const markColours = { unowned: "red", contested: "red", migrating: "yellow", importing: "yellow" } as const;
+
+interface SlotRingProps {
+  readonly map: SlotMap;
+  readonly members: readonly Pick<MemberView, "member" | "role">[];
+}
+
+/** Who owns which slots, drawn as the ring they are, and said in words beside it. */
+export function SlotRing({ map, members }: SlotRingProps): ReactElement {
+  const { word, said, language } = useWords();
+  const show = useEvidence();
+  const id = useId();
+  const ring = ringOf(map);
+  const [evidence] = map.evidence;
+  const isShare = map.isShare === true;
+  const roles = new Map(members.map(({ member, role }) => [member, role]));
+  const readState = (owner: string): "down" | "unread" | "up" => {
+    const role = roles.get(owner);
+    if (role?.state !== "known") return "unread";
+    return /\.(?:stopped|hung)$/.test(String(role.value)) ? "down" : "up";
+  };
+  const fillFor = (owner: string, look: number): string =>
+    ({ down: "var(--critical)", unread: "var(--line2)", up: `url(#${id}-${look})` })[readState(owner)];
+  const amount = (slots: number): string =>
+    isShare ? formatUnit(slots / map.slotCount, "ratio", language) : formatUnit(slots, "count", language);
+  return (
+    <Card withBorder className="card" bg="var(--raised)">
+      <Title order={2} size="h4">
+        {word(map.name)}
+      </Title>
+      {!map.complete && (
+        <Alert color="orange" mt="xs">
+          {word("ui/incomplete")}
+        </Alert>
+      )}
+      <Group align="start" mt="sm" gap="xl" wrap="wrap">
+        <svg
+          viewBox="-100 -100 200 200"
+          width={210}
+          height={210}
+          role="img"
+          aria-label={word(isShare ? "ui/token-ring" : "ui/slot-ring", { owners: ring.owners.length })}
+        >
+          <defs>
+            {Array.from({ length: looks }, (_, look) => (
+              <pattern
+                key={look}
+                id={`${id}-${look}`}
+                width="6"
+                height="6"
+                patternUnits="userSpaceOnUse"
+                patternTransform={`rotate(${look * 22.5})`}
+              >
+                <rect width="6" height="6" fill={`var(--mantine-color-${colours[look] ?? "blue"}-5)`} />
+                {look > 0 && <rect width={look % 4} height="6" fill="var(--mantine-color-body)" opacity="0.45" />}
+              </pattern>
+            ))}
+          </defs>
+          {ring.owners.map(({ owner, look, arcs }) =>
+            arcs.map(({ key, path }) => (
+              <path key={key} d={path} fill={fillFor(owner, look)} stroke="var(--mantine-color-body)" strokeWidth="0.6">
+                <title>{owner}</title>
+              </path>
+            )),
+          )}
+          {ring.marks.map(({ key, path, state }) => (
+            <path key={key} d={path} fill={`var(--mantine-color-${markColours[state]}-6)`}>
+              <title>{word(`ui/slots.${state}`)}</title>
+            </path>
+          ))}
+          <text textAnchor="middle" y="4" fontSize="15" fill="var(--mantine-color-text)">
+            {formatUnit(isShare ? ring.owners.length : map.slotCount, "count", language)}
+          </text>
+          <text textAnchor="middle" y="18" fontSize="9" fill="var(--mantine-color-dimmed)">
+            {word(isShare ? "ui/ring-nodes" : "ui/slots")}
+          </text>
+        </svg>
+        <Stack gap="xs" flex={1} miw={320}>
+          <Table verticalSpacing={4}>
+            <Table.Thead>
+              <Table.Tr>
+                <Table.Th>{word("ui/owner")}</Table.Th>
+                <Table.Th>{word("ui/role")}</Table.Th>
+                <Table.Th>{word(isShare ? "ui/ring-share" : "ui/slots")}</Table.Th>
+                {!isShare && <Table.Th>{word("ui/slot-ranges")}</Table.Th>}
+              </Table.Tr>
+            </Table.Thead>
+            <Table.Tbody>
+              {ring.owners.map(({ owner, look, slotCount }, at) => (
+                <Table.Tr key={owner}>
+                  <Table.Th scope="row">
+                    <svg width="14" height="14" aria-hidden style={{ verticalAlign: "-2px", marginRight: 6 }}>
+                      <rect width="14" height="14" fill={fillFor(owner, look)} />
+                    </svg>
+                    {owner}
+                  </Table.Th>
+                  <Table.Td className={readState(owner) === "down" ? "told" : ""} data-level="critical">
+                    <Role role={roles.get(owner)} />
+                  </Table.Td>
+                  <Table.Td>{amount(slotCount)}</Table.Td>
+                  {!isShare && (
+                    <Table.Td>
+                      <Text size="sm" lineClamp={2}>
+                        {(map.owners[at]?.ranges ?? [])
+                          .map(({ from, to }) => (from === to ? String(from) : `${from}–${to}`))
+                          .join(", ")}
+                      </Text>
+                    </Table.Td>
+                  )}
+                </Table.Tr>
+              ))}
+            </Table.Tbody>
+          </Table>
+          {map.marks.map(({ from, state, says }) => (
+            <Text key={`${state} ${from}`} size="sm" fw={600}>
+              {word(`ui/slots.${state}`)}: {said(says)}
+            </Text>
+          ))}
+          {map.whatIf.map(({ change, slotCount }, at) => (
+            <Text key={at} size="sm" c="dimmed">
+              {isShare
+                ? word("ui/share-moves", { change: said(change), share: slotCount / map.slotCount })
+                : word("ui/slots-move", { change: said(change), count: slotCount })}
+            </Text>
+          ))}
+          {evidence !== undefined && (
+            <Anchor component="button" type="button" size="sm" ta="start" onClick={() => show(evidence)}>
+              {word("ui/evidence")}
+            </Anchor>
+          )}
+        </Stack>
+      </Group>
+    </Card>
+  );
+}
+
+function Role({ role }: { readonly role: MemberView["role"] | undefined }): ReactElement {
+  const { word } = useWords();
+  return role === undefined ? <span className="dim">{word("ui/missing")}</span> : <FigureText figure={role} />;
+}

@@ -1,0 +1,85 @@
+import { Alert, Autocomplete, Button, Stack, Text } from "@mantine/core";
+import { useEffect, useState, type ReactElement } from "react";
+import type { AddressHosts, Discovery, KnownHost } from "../../../contract/model/inventory";
+import { request } from "../../api";
+import { useWords } from "../../i18n/words";
+import { ask, useStore } from "../../state/store";
+
+export function useKnownHosts(): readonly KnownHost[] {
+  const [hosts, setHosts] = useState<readonly KnownHost[]>([]);
+  useEffect(() => void ask(request("hosts:list", undefined)).then((list) => setHosts(list ?? [])), []);
+  return hosts;
+}
+
+/** The hosts that a running discovery is connecting to. */
+export function DiscoveryProgress(): ReactElement {
+  const { said } = useWords();
+  const progress = useStore((state) => state.progress);
+  return (
+    <div className="progress-lines">
+      <Stack gap={2} aria-live="polite">
+        {progress.map((line, at) => (
+          <Text key={at} size="sm">
+            {said(line)}
+          </Text>
+        ))}
+      </Stack>
+    </div>
+  );
+}
+
+interface OutcomeProps {
+  readonly found: Omit<Discovery, "clusters">;
+  readonly hosts: readonly KnownHost[];
+  /** Runs the discovery again with the operator's answers. */
+  readonly retry: (answers: AddressHosts) => void;
+}
+
+/** What a discovery tried and could not do, with a question for each address that belongs to no known host. */
+export function DiscoveryOutcome({ found, hosts, retry }: OutcomeProps): ReactElement {
+  const { word, said } = useWords();
+  const [answers, setAnswers] = useState<AddressHosts>({});
+  const given = Object.entries(answers).flatMap(([address, host]) =>
+    host.trim() === "" ? [] : [[address, host.trim()] as const],
+  );
+  const tried = found.tried.map(({ node, isReached }) =>
+    isReached ? node : word("discover/ui.host-failed", { node }),
+  );
+  return (
+    <>
+      <Text size="sm">{word("discover/tried", { hosts: tried.join(", ") })}</Text>
+      {found.problems.length > 0 && (
+        <Alert color="orange">
+          <Stack gap="xs">
+            {found.problems.map((problem, at) => (
+              <Text key={at} size="sm" style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}>
+                {said(problem)}
+              </Text>
+            ))}
+          </Stack>
+        </Alert>
+      )}
+      {found.unresolved.map(({ address }) => (
+        <Autocomplete
+          key={address}
+          label={word("discover/ui.which-host", { address })}
+          placeholder={word("ui/host-help")}
+          data={hosts.map(({ alias }) => alias)}
+          limit={20}
+          value={answers[address] ?? ""}
+          onChange={(host) => setAnswers({ ...answers, [address]: host })}
+        />
+      ))}
+      {found.unresolved.length > 0 && (
+        <Button variant="default" disabled={given.length === 0} onClick={() => retry(Object.fromEntries(given))}>
+          {word("discover/ui.retry")}
+        </Button>
+      )}
+      {found.notes.map((note, at) => (
+        <Text key={at} size="sm">
+          {said(note)}
+        </Text>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,123 @@
+import { Alert, Button, Group, Modal, NativeSelect, NumberInput, Stack, Text, TextInput } from "@mantine/core";
+import { useDeferredValue, useState, type SubmitEvent, type ReactElement } from "react";
+import type { AddressHosts, Discovery, Login, ServiceAccess, Transport } from "../../../contract/model/inventory";
+import { request } from "../../api";
+import { useWords } from "../../i18n/words";
+import { ServiceAccessFields } from "../../components/service-access-fields";
+import { TransportSelect } from "../../components/transport-select";
+import { ask, useStore } from "../../state/store";
+import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluster-outcome";
+import { FoundClusters } from "./found-clusters";
+
+/** From one host to a saved cluster. The form is unmounted with the dialog, so it opens empty. */
+export function AddCluster({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
+  const { word } = useWords();
+  // The dialog is loaded lazily and may be open on its first render, but it saves the focus only on a change from closed to open.
+  const isShown = useDeferredValue(isOpen, false);
+  return (
+    <Modal
+      opened={isShown}
+      onClose={close}
+      title={word("ui/add")}
+      size="lg"
+      closeButtonProps={{ "aria-label": word("ui/close") }}
+    >
+      <AddClusterForm close={close} />
+    </Modal>
+  );
+}
+
+function AddClusterForm({ close }: { readonly close: () => void }): ReactElement {
+  const { word, said } = useWords();
+  const hosts = useKnownHosts();
+  const [host, setHost] = useState("");
+  const [user, setUser] = useState("");
+  const [port, setPort] = useState<number | string>("");
+  const [transport, setTransport] = useState<Transport>("auto");
+  const [service, setService] = useState<ServiceAccess>({ user: "", certFile: "", keyFile: "" });
+  const [answered, setAnswered] = useState<AddressHosts>({});
+  const [isRunning, setRunning] = useState(false);
+  const [found, setFound] = useState<Discovery | null>(null);
+
+  async function find(addressHosts: AddressHosts): Promise<void> {
+    useStore.setState({ progress: [] });
+    setFound(null);
+    setAnswered(addressHosts);
+    setRunning(true);
+    const login: Login = {
+      host: host.trim(),
+      ...(user.trim() !== "" && { user: user.trim() }),
+      ...(typeof port === "number" && { port }),
+      ...(transport !== "auto" && { transport }),
+    };
+    setFound(await ask(request("discovery:start", { discoveryId: crypto.randomUUID(), login, service, addressHosts })));
+    setRunning(false);
+  }
+
+  function submit(event: SubmitEvent): void {
+    event.preventDefault();
+    if (!isRunning) void find({});
+  }
+
+  return (
+    <Stack>
+      <form onSubmit={submit}>
+        <Stack>
+          <TextInput
+            label={word("ui/host")}
+            description={word("ui/host-help")}
+            value={host}
+            onChange={(event) => setHost(event.currentTarget.value)}
+            data-autofocus
+          />
+          {hosts.length > 0 && (
+            <NativeSelect
+              label={word("ui/pick")}
+              value={host}
+              onChange={(event) => setHost(event.currentTarget.value)}
+              data={["", ...hosts.map(({ alias }) => alias)]}
+            />
+          )}
+          <Group grow>
+            <TextInput label={word("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
+            <NumberInput label={word("ui/port")} value={port} onChange={setPort} min={1} max={65535} />
+          </Group>
+          <TransportSelect value={transport} change={setTransport} isFirst={false} />
+          <ServiceAccessFields value={service} change={setService} />
+          {found === null && <Text size="xs">{word("discover/ui.scope")}</Text>}
+          <Button
+            type="submit"
+            variant={found !== null && found.clusters.length > 0 ? "default" : "filled"}
+            loading={isRunning}
+            disabled={host.trim() === ""}
+          >
+            {word("ui/find")}
+          </Button>
+        </Stack>
+      </form>
+      {isRunning && <DiscoveryProgress />}
+      {found !== null && (
+        <>
+          <DiscoveryOutcome found={found} hosts={hosts} retry={(answers) => void find({ ...answered, ...answers })} />
+          {found.survey.length > 0 && (
+            <Alert color="orange" title={word("ui/nothing-found")}>
+              {found.survey.map((line) => (
+                <Text key={line.code} size="sm">
+                  {said(line)}
+                </Text>
+              ))}
+            </Alert>
+          )}
+          {found.clusters.length > 0 &&
+            found.tried.some(({ isReached }) => !isReached) &&
+            found.problems.length > 0 && (
+              <Text size="sm" fw={600}>
+                {word("discover/ui.incomplete")}
+              </Text>
+            )}
+          <FoundClusters clusters={found.clusters} close={close} />
+        </>
+      )}
+    </Stack>
+  );
+}

@@ -1,0 +1,200 @@
+import { Alert, Button, Checkbox, Code, Group, Modal, Paper, Stack, Text, TextInput } from "@mantine/core";
+import { useEffect, useState, type SubmitEvent, type ReactElement } from "react";
+import type { AddressHosts, Login, MemberChange, Rediscovery, ServiceAccess } from "../../../contract/model/inventory";
+import type { Sentence } from "../../../contract/i18n/message";
+import { visible } from "../../../contract/logic/visible";
+import { request } from "../../api";
+import { useWords } from "../../i18n/words";
+import { ServiceAccessFields } from "../../components/service-access-fields";
+import { ask, useStore } from "../../state/store";
+import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluster-outcome";
+
+type Mode = "again" | "add-server";
+
+function ModeButtons({ choose }: { readonly choose: (mode: Mode) => void }): ReactElement {
+  const { word } = useWords();
+  return (
+    <Group gap="xs" mt={6}>
+      {(["again", "add-server"] as const).map((mode) => (
+        <Button key={mode} variant="default" size="xs" onClick={() => choose(mode)}>
+          {word(`discover/ui.${mode}`)}
+        </Button>
+      ))}
+    </Group>
+  );
+}
+
+interface ActionsProps {
+  readonly clusterId: string;
+  readonly onSaved: () => void;
+}
+
+/** "Discover again" and "Add a server" inside a dialog that is already open. */
+export function DiscoveryActions({ clusterId, onSaved }: ActionsProps): ReactElement {
+  const [chosen, setChosen] = useState<{ readonly mode: Mode; readonly key: number } | null>(null);
+  return (
+    <>
+      <ModeButtons choose={(mode) => setChosen({ mode, key: (chosen?.key ?? 0) + 1 })} />
+      {chosen !== null && (
+        <Paper withBorder p="md">
+          <RediscoveryForm key={chosen.key} clusterId={clusterId} mode={chosen.mode} close={onSaved} />
+        </Paper>
+      )}
+    </>
+  );
+}
+
+function DiscoveryDialog({ clusterId }: { readonly clusterId: string }): ReactElement {
+  const { word } = useWords();
+  const [mode, setMode] = useState<Mode | null>(null);
+  const close = (): void => setMode(null);
+  return (
+    <>
+      <ModeButtons choose={setMode} />
+      <Modal
+        opened={mode !== null}
+        onClose={close}
+        title={word(`discover/ui.${mode ?? "again"}`)}
+        size="lg"
+        closeButtonProps={{ "aria-label": word("ui/close") }}
+      >
+        {mode !== null && <RediscoveryForm clusterId={clusterId} mode={mode} close={close} />}
+      </Modal>
+    </>
+  );
+}
+
+/** Requested once: a page may show hundreds of findings. */
+let unmonitoredCodes: Promise<readonly string[]> | null = null;
+
+async function readUnmonitoredCodes(): Promise<readonly string[]> {
+  const about = await ask(request("about:read", undefined));
+  if (about === null) unmonitoredCodes = null;
+  return about?.engines.flatMap(({ unmonitoredFindings = [] }) => unmonitoredFindings) ?? [];
+}
+
+/** Both buttons with a dialog of their own, only if the finding says that a member is not monitored. */
+export function UnmonitoredActions(props: { readonly clusterId: string; readonly code: string }): ReactElement | null {
+  const [codes, setCodes] = useState<readonly string[]>([]);
+  useEffect(() => {
+    void (unmonitoredCodes ??= readUnmonitoredCodes()).then(setCodes);
+  }, []);
+  return codes.includes(props.code) ? <DiscoveryDialog clusterId={props.clusterId} /> : null;
+}
+
+interface FormProps {
+  readonly clusterId: string;
+  readonly mode: Mode;
+  readonly close: () => void;
+}
+
+function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
+  const { word, said } = useWords();
+  const hosts = useKnownHosts();
+  const [host, setHost] = useState("");
+  const [user, setUser] = useState("");
+  const [service, setService] = useState<ServiceAccess>({ user: "", certFile: "", keyFile: "" });
+  const [asked, setAsked] = useState<{ logins: Login[]; addressHosts: AddressHosts; service?: ServiceAccess } | null>(
+    mode === "again" ? { logins: [], addressHosts: {} } : null,
+  );
+  const [found, setFound] = useState<Rediscovery | null>(null);
+  const [refusal, setRefusal] = useState<Sentence | null>(null);
+  const [remove, setRemove] = useState<string[]>([]);
+  const isRunning = asked !== null && found === null && refusal === null;
+
+  useEffect(() => {
+    if (asked === null) return undefined;
+    let isCurrent = true;
+    useStore.setState({ progress: [] });
+    void request("discovery:again", { discoveryId: crypto.randomUUID(), clusterId, ...asked }).then((reply) => {
+      if (isCurrent && reply.ok) setFound(reply.value);
+      if (isCurrent && !reply.ok) setRefusal(reply.sentence);
+    });
+    return () => void (isCurrent = false);
+  }, [asked, clusterId]);
+
+  function start(addressHosts: AddressHosts): void {
+    const logins = mode === "again" ? [] : [{ host: host.trim(), ...(user.trim() !== "" && { user: user.trim() }) }];
+    setFound(null);
+    setRefusal(null);
+    setRemove([]);
+    setAsked({ logins, addressHosts, ...(Object.values(service).some((value) => value !== "") && { service }) });
+  }
+
+  function submit(event: SubmitEvent): void {
+    event.preventDefault();
+    if (!isRunning) start({});
+  }
+
+  async function save(discoveryId: string): Promise<void> {
+    const reply = await request("discovery:apply", { discoveryId, remove });
+    if (reply.ok) close();
+    else setRefusal(reply.sentence);
+  }
+
+  const hasChanges = remove.length > 0 || found?.changes.some(({ kind }) => kind === "added" || kind === "updated");
+  return (
+    <Stack>
+      <Text size="sm">{word("discover/ui.preserved")}</Text>
+      {mode === "add-server" && (
+        <form onSubmit={submit}>
+          <Stack>
+            <TextInput
+              label={word("discover/ui.server-host")}
+              description={word("ui/host-help")}
+              value={host}
+              onChange={(event) => setHost(event.currentTarget.value)}
+              data-autofocus
+            />
+            <TextInput label={word("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
+            <ServiceAccessFields value={service} change={setService} />
+            <Button
+              type="submit"
+              variant={found ? "default" : "filled"}
+              loading={isRunning}
+              disabled={host.trim() === ""}
+            >
+              {word("discover/ui.find-server")}
+            </Button>
+          </Stack>
+        </form>
+      )}
+      {isRunning && <DiscoveryProgress />}
+      {refusal !== null && <Alert color="orange">{said(refusal)}</Alert>}
+      {found !== null && (
+        <>
+          <DiscoveryOutcome found={found} hosts={hosts} retry={(more) => start({ ...asked?.addressHosts, ...more })} />
+          <Checkbox.Group value={remove} onChange={setRemove}>
+            <Stack gap="xs">
+              {found.changes.map((change) => (
+                <ChangeRow key={change.member} change={change} />
+              ))}
+            </Stack>
+          </Checkbox.Group>
+          {hasChanges === true || Object.keys(asked?.addressHosts ?? {}).length > 0 ? (
+            <Button onClick={() => void save(found.discoveryId)}>{word("discover/ui.save")}</Button>
+          ) : (
+            <Text fw={600}>{word("discover/up-to-date")}</Text>
+          )}
+        </>
+      )}
+    </Stack>
+  );
+}
+
+function ChangeRow({ change: { member, kind, settings } }: { readonly change: MemberChange }): ReactElement {
+  const { word } = useWords();
+  return (
+    <div>
+      <Text size="sm" fw={kind === "unchanged" ? 400 : 600}>
+        {word(`discover/change.${kind}`, { member })}
+      </Text>
+      {settings.map(({ name, before, after }) => (
+        <Code key={name} block style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}>
+          {visible(`${name}: ${before ?? ""} → ${after ?? ""}`)}
+        </Code>
+      ))}
+      {kind === "not-found" && <Checkbox mt={4} value={member} label={word("discover/ui.remove", { member })} />}
+    </div>
+  );
+}

@@ -1,0 +1,33 @@
+import { lazy, Suspense, type ReactElement } from "react";
+import { create } from "zustand";
+import { useStore } from "../../state/store";
+
+const PreflightNotice = lazy(async () => ({ default: (await import("../cluster/preflight")).PreflightNotice }));
+
+/** Clusters added in this window whose preflight result has not been dismissed. */
+const useAdded = create<{ readonly clusterIds: readonly string[] }>(() => ({ clusterIds: [] }));
+
+export function startPreflightNotice(clusterId: string): void {
+  useAdded.setState(({ clusterIds }) => ({ clusterIds: [...clusterIds, clusterId] }));
+}
+
+function dismiss(clusterId: string): void {
+  useAdded.setState(({ clusterIds }) => ({ clusterIds: clusterIds.filter((one) => one !== clusterId) }));
+}
+
+/** Stays mounted on the other pages, so that the check runs once. */
+export function AddedClusterNotices(): ReactElement | null {
+  const clusterIds = useAdded((state) => state.clusterIds);
+  const isShown = useStore((state) => state.place.kind === "fleet");
+  const savedIds = useStore((state) => clusterIds.filter((one) => state.fleet?.has(one)).join(" "));
+  if (savedIds === "") return null;
+  return (
+    <div hidden={!isShown}>
+      <Suspense>
+        {savedIds.split(" ").map((clusterId) => (
+          <PreflightNotice key={clusterId} clusterId={clusterId} dismiss={() => dismiss(clusterId)} />
+        ))}
+      </Suspense>
+    </div>
+  );
+}

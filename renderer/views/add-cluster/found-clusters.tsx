@@ -1,0 +1,68 @@
+import { Button, Group, TextInput } from "@mantine/core";
+import { useState, type ReactElement } from "react";
+import type { DiscoveredCluster } from "../../../contract/model/inventory";
+import { request } from "../../api";
+import { useWords } from "../../i18n/words";
+import { ask } from "../../state/store";
+import { startPreflightNotice } from "./found-clusters-preflight";
+
+interface FoundProps {
+  readonly clusters: readonly DiscoveredCluster[];
+  readonly close: () => void;
+}
+
+interface Named {
+  readonly cluster: DiscoveredCluster;
+  readonly name: string;
+}
+
+/** What one search found, to be named and kept: one of them, or all, as HDFS with its YARN and its ZooKeeper. */
+export function FoundClusters({ clusters, close }: FoundProps): ReactElement {
+  const { word } = useWords();
+  const [left, setLeft] = useState(() => namedApart(clusters));
+
+  async function keep(wanted: readonly Named[]): Promise<void> {
+    for (const one of wanted) {
+      const added = await ask(request("discovery:keep", one));
+      if (added === null) return;
+      startPreflightNotice(added.clusterId);
+      setLeft((now) => now.filter(({ cluster }) => cluster !== one.cluster));
+    }
+    close();
+  }
+
+  return (
+    <>
+      {left.map((one, at) => {
+        const members = one.cluster.members.map(({ member }) => member).join(", ");
+        const title = word("ui/found", { engine: word(`${one.cluster.engine}/title`), members });
+        return (
+          <Group key={clusters.indexOf(one.cluster)} align="end" role="group" aria-label={title}>
+            <TextInput
+              label={title}
+              aria-label={word("ui/name")}
+              value={one.name}
+              onChange={(event) => setLeft(left.with(at, { ...one, name: event.currentTarget.value }))}
+              flex={1}
+            />
+            <Button variant={left.length > 1 ? "default" : "filled"} onClick={() => void keep([one])}>
+              {word("ui/keep")}
+            </Button>
+          </Group>
+        );
+      })}
+      {left.length > 1 && (
+        <Button onClick={() => void keep(left)}>{word("ui/keep-all", { count: left.length })}</Button>
+      )}
+    </>
+  );
+}
+
+/** HDFS and YARN of one platform often call themselves the same, and a name is kept only once. */
+function namedApart(clusters: readonly DiscoveredCluster[]): readonly Named[] {
+  return clusters.map((cluster) => {
+    const { suggestedName, engine } = cluster;
+    const isShared = clusters.some((other) => other.engine !== engine && other.suggestedName === suggestedName);
+    return { cluster, name: isShared ? `${suggestedName}-${engine}` : suggestedName };
+  });
+}

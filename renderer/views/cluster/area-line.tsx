@@ -1,0 +1,38 @@
+import type { ReactElement } from "react";
+import { stretches } from "../../charts/history-model";
+
+interface AreaLineProps {
+  readonly points: readonly { readonly atMs: number; readonly value: number }[];
+  /** Points further apart are not joined. */
+  readonly gapMs: number;
+  readonly x: (atMs: number) => number;
+  readonly y: (value: number) => number;
+  /** Where the area ends. */
+  readonly bottom: number;
+}
+
+/** How a figure went, inside an SVG; a moment that stands alone is a dot. */
+export function AreaLine({ points, gapMs, x, y, bottom }: AreaLineProps): ReactElement {
+  const place = (at: number): string => at.toFixed(1);
+  return (
+    <>
+      {stretches(points, gapMs).map((stretch) => {
+        const [first, last] = [stretch[0], stretch.at(-1)];
+        if (first === undefined || last === undefined) return null;
+        if (first === last)
+          return <circle key={first.atMs} cx={x(first.atMs)} cy={y(first.value)} r={2} fill="var(--blue)" />;
+        const line = `M${stretch.map(({ atMs, value }) => `${place(x(atMs))} ${place(y(value))}`).join("L")}`;
+        return (
+          <g key={first.atMs}>
+            <path
+              d={`${line}L${place(x(last.atMs))} ${bottom}L${place(x(first.atMs))} ${bottom}Z`}
+              fill="var(--blue)"
+              opacity={0.12}
+            />
+            <path d={line} fill="none" stroke="var(--blue)" strokeWidth={1.6} strokeLinejoin="round" />
+          </g>
+        );
+      })}
+    </>
+  );
+}

@@ -1,0 +1,233 @@
+import { ActionIcon, Menu, Tabs } from "@mantine/core";
+import { IconChevronDown, IconRefresh } from "@tabler/icons-react";
+import { lazy, memo, Suspense, useEffect, type ReactElement } from "react";
+import type { Assessment } from "../../../contract/model/assessment";
+import { environments } from "../../../contract/model/inventory";
+import { isStale } from "../../../contract/logic/level";
+import { ageStatus, aspects, unknownStatus } from "../../../contract/model/status";
+import { request } from "../../api";
+import { useWords } from "../../i18n/words";
+import { AutomaticTag } from "../../components/automatic-tag";
+import { useClock } from "../../state/clock";
+import { ClusterSettings } from "./settings/cluster-settings";
+import { ContainedView } from "../../components/contained-view";
+import { EnvironmentTag } from "../../components/environment-tag";
+import { EvidenceDrawer } from "../../components/evidence-drawer";
+import { LevelSign } from "../../components/level-sign";
+import { Muted, MuteMenu } from "../../components/mute-menu";
+import { ReportMenu } from "../../components/report-menu";
+import { Read } from "../../components/time";
+import { aspectPages, pages, type Page, type Wanted } from "../../state/place";
+import { ask, go, readCluster, useStore } from "../../state/store";
+import { Overview } from "./overview";
+
+const ServersPage = lazy(() => import("./servers-page").then((file) => ({ default: file.ServersPage })));
+const BalancePage = lazy(() => import("../balance/balance-page").then((file) => ({ default: file.BalancePage })));
+const ConsistencyPage = lazy(() =>
+  import("../consistency/consistency-page").then((file) => ({ default: file.ConsistencyPage })),
+);
+const MetricsPage = lazy(() => import("../metrics/metrics-page").then((file) => ({ default: file.MetricsPage })));
+const LogsView = lazy(() => import("../logs/logs-view").then((file) => ({ default: file.LogsView })));
+const RecoveryView = lazy(() => import("../recovery/recovery-view").then((file) => ({ default: file.RecoveryView })));
+const MomentBar = lazy(() => import("../history/moment-bar").then((file) => ({ default: file.MomentBar })));
+const ClusterThen = lazy(() => import("../history/cluster-then").then((file) => ({ default: file.ClusterThen })));
+
+interface ClusterViewProps {
+  readonly clusterId: string;
+  readonly page: Page;
+  readonly wanted: Wanted | null;
+  readonly metric: string | null;
+  /** The moment that is wanted; null: now. */
+  readonly atMs: number | null;
+}
+
+/** Nothing here hears of a reading: its parts do, each of its own. */
+export function ClusterView({ clusterId, page, wanted, metric, atMs }: ClusterViewProps): ReactElement {
+  const { word } = useWords();
+  useEffect(() => void readCluster(clusterId), [clusterId]);
+  const isRead = useStore(({ assessments }) => assessments[clusterId] !== undefined);
+  if (!isRead) return <FirstReading clusterId={clusterId} />;
+  const then = atMs === null ? {} : { atMs };
+  return (
+    <EvidenceDrawer clusterId={clusterId} atMs={atMs}>
+      <Head clusterId={clusterId} isNow={atMs === null} />
+      {atMs !== null && (
+        <Suspense>
+          <MomentBar atMs={atMs} look={(chosenMs) => ({ kind: "cluster", clusterId, page, atMs: chosenMs })} />
+        </Suspense>
+      )}
+      <Tabs
+        value={page}
+        onChange={(next) =>
+          go({ kind: "cluster", clusterId, page: pages.find((one) => one === next) ?? "overview", ...then })
+        }
+        keepMounted={false}
+        classNames={{ root: "stack grow", panel: "stack grow" }}
+      >
+        <Tabs.List>
+          {pages.map((one) => (
+            <Tabs.Tab key={one} value={one}>
+              <span className="row" style={{ gap: 6 }}>
+                {word(`ui/page-of.${one}`)}
+                {atMs === null && <TabSign clusterId={clusterId} page={one} />}
+              </span>
+            </Tabs.Tab>
+          ))}
+        </Tabs.List>
+        <Tabs.Panel value={page}>
+          <ContainedView of={`${clusterId} ${page}`}>
+            <Suspense fallback={<p className="dim">{word("ui/loading")}</p>}>
+              {atMs === null || page === "logs" || page === "metrics" ? (
+                <PageNow clusterId={clusterId} page={page} wanted={wanted} metric={metric} atMs={atMs} />
+              ) : (
+                <ClusterThen clusterId={clusterId} page={page} atMs={atMs} />
+              )}
+            </Suspense>
+          </ContainedView>
+        </Tabs.Panel>
+      </Tabs>
+    </EvidenceDrawer>
+  );
+}
+
+/** The status of a tab, unless it is "ok". */
+function TabSign({ clusterId, page }: { readonly clusterId: string; readonly page: Page }): ReactElement | null {
+  const aspect = aspects.find((one) => aspectPages[one] === page);
+  const row = useStore(({ fleet }) => (aspect === undefined ? undefined : fleet?.get(clusterId)));
+  const level = useClock((now) =>
+    aspect === undefined || row === undefined ? "ok" : ageStatus(row.status ?? unknownStatus, row, now)[aspect],
+  );
+  return level === "ok" ? null : <LevelSign level={level} size={15} />;
+}
+
+/** Nothing is known yet: the name is, and that it is being read. */
+function FirstReading({ clusterId }: { readonly clusterId: string }): ReactElement {
+  const { word } = useWords();
+  const name = useStore((state) => state.fleet?.get(clusterId)?.name);
+  return (
+    <>
+      <h1>{name}</h1>
+      <p className="dim">{word("ui/loading")}</p>
+    </>
+  );
+}
+
+interface HeadProps {
+  readonly clusterId: string;
+  readonly isNow: boolean;
+}
+
+const Head = memo(function Head({ clusterId, isNow }: HeadProps): ReactElement {
+  const { word, has } = useWords();
+  const name = useStore(({ assessments }) => assessments[clusterId]?.name ?? "");
+  const engine = useStore(({ assessments }) => assessments[clusterId]?.engine ?? "");
+  const count = useStore(({ assessments }) => assessments[clusterId]?.members.length ?? 0);
+  return (
+    <>
+      <div className="row between wraps">
+        <div className="row wraps grow">
+          <h1 style={{ overflowWrap: "anywhere" }}>{name}</h1>
+          <EnvironmentMenu clusterId={clusterId} />
+          {isNow && <AutomaticTag clusterId={clusterId} />}
+          <span className="dim">
+            {has(`${engine}/title`) ? word(`${engine}/title`) : engine}
+            {word("ui/comma")}
+            {word("ui/count-servers", { count })}
+          </span>
+        </div>
+        {isNow && (
+          <div className="row">
+            <LastRead clusterId={clusterId} />
+            <ActionIcon
+              variant="default"
+              aria-label={word("ui/refresh")}
+              title={word("ui/refresh")}
+              onClick={() => void ask(request("cluster:refresh", { clusterId }))}
+            >
+              <IconRefresh size={16} aria-hidden />
+            </ActionIcon>
+            <MuteMenu clusterId={clusterId} />
+            <ClusterSettings clusterId={clusterId} engine={engine} name={name} />
+            <ReportMenu clusterId={clusterId} />
+          </div>
+        )}
+      </div>
+      {isNow && <MutedNow clusterId={clusterId} />}
+    </>
+  );
+});
+
+function LastRead({ clusterId }: { readonly clusterId: string }): ReactElement {
+  const takenAt = useStore(({ assessments }) => assessments[clusterId]?.takenAt ?? null);
+  const staleAfterMs = useStore(({ assessments }) => assessments[clusterId]?.staleAfterMs ?? 0);
+  return <Read takenAt={takenAt} staleAfterMs={staleAfterMs} />;
+}
+
+function MutedNow({ clusterId }: { readonly clusterId: string }): ReactElement {
+  return <Muted mute={useStore(({ fleet }) => fleet?.get(clusterId)?.mute ?? null)} />;
+}
+
+/** What the cluster is for, to be said by a click on what stands there. */
+function EnvironmentMenu({ clusterId }: { readonly clusterId: string }): ReactElement {
+  const { word } = useWords();
+  const environment = useStore((state) => state.fleet?.get(clusterId)?.environment ?? null);
+  return (
+    <Menu position="bottom-start">
+      <Menu.Target>
+        <button type="button" className="plain-button" aria-label={word("ui/environment")}>
+          {environment === null ? (
+            <span className="tag">
+              {word("ui/environment")} <IconChevronDown size={10} aria-hidden />
+            </span>
+          ) : (
+            <EnvironmentTag environment={environment} />
+          )}
+        </button>
+      </Menu.Target>
+      <Menu.Dropdown>
+        {[...environments, null].map((one) => (
+          <Menu.Item
+            key={one ?? ""}
+            onClick={() => void ask(request("cluster:set-environment", { clusterId, environment: one }))}
+          >
+            {word(`ui/environment.${one ?? "none"}`)}
+          </Menu.Item>
+        ))}
+      </Menu.Dropdown>
+    </Menu>
+  );
+}
+
+function PageNow({ clusterId, ...shown }: ClusterViewProps): ReactElement | null {
+  const assessment = useStore(({ assessments }) => assessments[clusterId]);
+  const isOld = useClock((now) => assessment !== undefined && isStale(assessment, now));
+  if (assessment === undefined) return null;
+  return (
+    <div className={isOld ? "stack grow old" : "stack grow"}>
+      <PageOf assessment={assessment} {...shown} />
+    </div>
+  );
+}
+
+interface PageOfProps extends Omit<ClusterViewProps, "clusterId"> {
+  readonly assessment: Assessment;
+}
+
+function PageOf({ page, assessment, wanted, metric, atMs }: PageOfProps): ReactElement {
+  switch (page) {
+    case "overview":
+      return <Overview assessment={assessment} atMs={null} />;
+    case "servers":
+      return <ServersPage assessment={assessment} />;
+    case "balance":
+      return <BalancePage assessment={assessment} />;
+    case "consistency":
+      return <ConsistencyPage assessment={assessment} />;
+    case "metrics":
+      return <MetricsPage assessment={assessment} metric={metric} />;
+    case "logs":
+      return <LogsView key={atMs} assessment={assessment} atMs={atMs} />;
+    case "recovery":
+      return <RecoveryView assessment={assessment} wanted={wanted} />;
+  }
+}

@@ -1,0 +1,102 @@
+import { Alert, Button, Code, Group, Stack, Text, TextInput } from "@mantine/core";
+import { useEffect, useState, type ReactElement } from "react";
+import type { Certificate, ServiceCertificate } from "../../../../contract/model/certificates";
+import { visible } from "../../../../contract/logic/visible";
+import { request } from "../../../api";
+import { useWords } from "../../../i18n/words";
+import { ask } from "../../../state/store";
+
+/** Which certificate each service is known by and shows now; what differs is accepted here, by the cluster's typed name. */
+export function CertificateList({
+  clusterId,
+  name,
+}: {
+  readonly clusterId: string;
+  readonly name: string;
+}): ReactElement {
+  const { word, said } = useWords();
+  const [services, setServices] = useState<readonly ServiceCertificate[] | null>(null);
+  useEffect(() => {
+    void ask(request("certificates:read", { clusterId })).then((found) => setServices(found ?? []));
+  }, [clusterId]);
+  if (services === null) return <Text size="sm">{word("ui/loading")}</Text>;
+  if (services.length === 0) return <Text size="sm">{word("ui/certificates.none")}</Text>;
+  const others = services.filter(isOther);
+  return (
+    <Stack>
+      <Text size="sm">{word("ui/certificates.help")}</Text>
+      {services.map((one) => (
+        <Stack key={`${one.member} ${one.service}`} gap={4}>
+          <Text fw={600}>{`${one.member} · ${one.service} · ${one.target}`}</Text>
+          {one.known !== null && <Shown label={word("ui/certificates.known")} certificate={one.known} />}
+          {one.presented !== null && isOther(one) && (
+            <Shown label={word("ui/certificates.presented")} certificate={one.presented} />
+          )}
+          {one.problem !== null && <Alert color="orange">{said(one.problem)}</Alert>}
+        </Stack>
+      ))}
+      {others.length > 0 && <Accept clusterId={clusterId} name={name} others={others} accepted={setServices} />}
+    </Stack>
+  );
+}
+
+type Other = ServiceCertificate & { readonly known: Certificate; readonly presented: Certificate };
+
+function isOther(one: ServiceCertificate): one is Other {
+  return one.known !== null && one.presented !== null && one.known.fingerprint !== one.presented.fingerprint;
+}
+
+function Shown({ label, certificate }: { readonly label: string; readonly certificate: Certificate }): ReactElement {
+  const { word } = useWords();
+  const { fingerprint, subject, issuer, validUntil } = certificate;
+  return (
+    <div>
+      <Text size="sm">{`${label}: ${word("ui/certificates.until", { subject, issuer, until: validUntil })}`}</Text>
+      <Code style={{ overflowWrap: "anywhere" }}>{visible(fingerprint)}</Code>
+    </div>
+  );
+}
+
+function Accept({
+  clusterId,
+  name,
+  others,
+  accepted,
+}: {
+  readonly clusterId: string;
+  readonly name: string;
+  readonly others: readonly Other[];
+  readonly accepted: (services: readonly ServiceCertificate[]) => void;
+}): ReactElement {
+  const { word } = useWords();
+  const [typed, setTyped] = useState("");
+  const [reason, setReason] = useState("");
+  const accept = async (): Promise<void> => {
+    const asked = others.map(({ node, service, target, known, presented }) => ({
+      ...{ node, service, target },
+      ...{ oldFingerprint: known.fingerprint, newFingerprint: presented.fingerprint },
+    }));
+    const now = await ask(request("certificates:accept", { clusterId, typed, reason, accepted: asked }));
+    if (now !== null) accepted(now);
+  };
+  return (
+    <Stack>
+      <Alert color="orange">{word("ui/certificates.other", { count: others.length })}</Alert>
+      <TextInput
+        label={word("ui/host-keys.type", { name })}
+        value={typed}
+        onChange={(event) => setTyped(event.currentTarget.value)}
+      />
+      <TextInput
+        label={word("ui/certificates.reason")}
+        value={reason}
+        onChange={(event) => setReason(event.currentTarget.value)}
+      />
+      <Group>
+        <Button color="red" disabled={typed !== name || reason.trim() === ""} onClick={() => void accept()}>
+          {word("ui/certificates.accept")}
+        </Button>
+      </Group>
+    </Stack>
+  );
+}

@@ -1,0 +1,148 @@
+import {
+  Anchor,
+  Button,
+  Checkbox,
+  Group,
+  NativeSelect,
+  NumberInput,
+  SimpleGrid,
+  Stack,
+  Text,
+  TextInput,
+} from "@mantine/core";
+import { useEffect, useState, type ReactElement } from "react";
+import type { SettingValue } from "../../../../contract/model/inventory";
+import type { MemberSetting, MemberSettings, SettingsChange } from "../../../../contract/model/settings";
+import { request } from "../../../api";
+import { useWords } from "../../../i18n/words";
+import { ask } from "../../../state/store";
+
+interface Props {
+  readonly clusterId: string;
+  readonly engine: string;
+}
+
+/** The settings of one member as they were found and as a person changed them; saved for it alone or for all. */
+export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
+  const { word } = useWords();
+  const [members, setMembers] = useState<readonly MemberSettings[]>([]);
+  const [chosen, setChosen] = useState<string | null>(null);
+  const [change, setChange] = useState<SettingsChange>({});
+  const [isForAll, setForAll] = useState(false);
+  useEffect(() => {
+    void ask(request("settings:read", { clusterId })).then((found) => setMembers(found ?? []));
+  }, [clusterId]);
+  const member = members.find((one) => one.member === chosen) ?? members[0];
+  const save = async (): Promise<void> => {
+    if (member === undefined) return;
+    const names = isForAll ? members.map((one) => one.member) : [member.member];
+    const now = await ask(request("settings:change", { clusterId, members: names, change }));
+    if (now === null) return;
+    setMembers(now);
+    setChange({});
+  };
+  return (
+    <Stack
+      component="form"
+      onSubmit={(event) => {
+        event.preventDefault();
+        void save();
+      }}
+    >
+      <Text size="sm">{word("ui/correct.help")}</Text>
+      <NativeSelect
+        label={word("ui/correct.member")}
+        data={members.map((one) => one.member)}
+        value={member?.member ?? ""}
+        onChange={(event) => {
+          setChosen(event.currentTarget.value);
+          setChange({});
+        }}
+      />
+      <SimpleGrid cols={{ base: 1, sm: 2 }}>
+        {member?.settings.map((setting) => (
+          <Setting
+            key={`${member.member} ${setting.name}`}
+            label={word(`${engine}/setting.${setting.name}`)}
+            setting={setting}
+            given={change[setting.name]}
+            give={(value) => setChange((now) => withChange(now, setting, value))}
+          />
+        ))}
+      </SimpleGrid>
+      <Checkbox
+        label={word("ui/correct.for-all")}
+        description={word("ui/correct.for-all-help")}
+        checked={isForAll}
+        onChange={(event) => setForAll(event.currentTarget.checked)}
+      />
+      <Group>
+        <Button type="submit" disabled={Object.keys(change).length === 0}>
+          {word("ui/correct.save")}
+        </Button>
+      </Group>
+    </Stack>
+  );
+}
+
+/** What is as it was is no change: saved for all it would be set where it may be another. */
+function withChange(now: SettingsChange, { name, value }: MemberSetting, given: SettingValue | null): SettingsChange {
+  const { [name]: _, ...others } = now;
+  return given === value ? others : { ...others, [name]: given };
+}
+
+interface SettingProps {
+  readonly label: string;
+  readonly setting: MemberSetting;
+  /** Not saved yet; null: back to what was found. */
+  readonly given: SettingValue | null | undefined;
+  readonly give: (value: SettingValue | null) => void;
+}
+
+function Setting({ label, setting, given, give }: SettingProps): ReactElement {
+  const { word } = useWords();
+  const { name, kind, found, isChanged } = setting;
+  const value = given === undefined ? setting.value : (given ?? found);
+  const isOther = given === undefined ? isChanged : given !== null && given !== found;
+  const foundText = found === null || found === "" ? word("ui/correct.nothing") : String(found);
+  const description = isOther ? (
+    <>
+      {word("ui/correct.found", { found: foundText })}{" "}
+      <Anchor component="button" type="button" size="xs" onClick={() => give(isChanged ? null : setting.value)}>
+        {word("ui/correct.back")}
+      </Anchor>
+    </>
+  ) : undefined;
+  switch (kind) {
+    case "flag":
+      return (
+        <Checkbox
+          label={label}
+          description={description}
+          checked={value === true}
+          onChange={(event) => give(event.currentTarget.checked)}
+        />
+      );
+    case "number":
+      return (
+        <NumberInput
+          label={label}
+          description={description}
+          value={typeof value === "number" ? value : ""}
+          onChange={(next) => typeof next === "number" && give(next)}
+          min={0}
+          max={/port$/i.test(name) ? 65_535 : Number.MAX_SAFE_INTEGER}
+          allowDecimal={false}
+        />
+      );
+    case "text":
+      return (
+        <TextInput
+          label={label}
+          description={description}
+          value={typeof value === "string" ? value : ""}
+          onChange={(event) => give(event.currentTarget.value)}
+        />
+      );
+  }
+}

@@ -1,0 +1,184 @@
+import { Button, SegmentedControl, TextInput } from "@mantine/core";
+import { useState, type ReactElement } from "react";
+import type { Assessment } from "../../../contract/model/assessment";
+import { saidOf } from "../../../contract/logic/findings";
+import { changedSince, type Changed, type Maintenance } from "../../../contract/model/maintenance";
+import { request } from "../../api";
+import { useActWords } from "../../i18n/act-words";
+import { useWords } from "../../i18n/words";
+import { useClock } from "../../state/clock";
+import { At } from "../../components/time";
+import { ask, go, useStore } from "../../state/store";
+
+const hours = [1, 4, 8, 24];
+export const hourMs = 3_600_000;
+
+interface Props {
+  readonly node: string;
+  /** Of all clusters that have servers there. */
+  readonly assessments: readonly Assessment[];
+}
+
+/** Says that somebody works on a host, and afterwards what is not as it was. */
+export function HostMaintenance({
+  node,
+  assessments,
+  planBack,
+}: Props & { readonly planBack: ReactElement }): ReactElement {
+  const { word } = useWords();
+  const known = useStore((state) => state.maintenance.find((one) => one.node === node));
+  return (
+    <section className="card pad" aria-label={word("ui/maintenance")}>
+      <h2 style={{ marginBottom: 8 }}>{word("ui/maintenance")}</h2>
+      {known === undefined ? (
+        <Begin node={node} />
+      ) : (
+        <Known known={known} assessments={assessments} planBack={planBack} />
+      )}
+    </section>
+  );
+}
+
+function Begin({ node }: { readonly node: string }): ReactElement {
+  const { word } = useWords();
+  const [forMs, setForMs] = useState(hourMs);
+  const [reason, setReason] = useState("");
+  return (
+    <>
+      <p className="dim">{word("ui/maintenance.help")}</p>
+      <form
+        className="row wraps"
+        style={{ marginTop: 8 }}
+        onSubmit={(event) => {
+          event.preventDefault();
+          void ask(request("maintenance:begin", { node, forMs, reason: reason.trim() }));
+        }}
+      >
+        <TextInput
+          className="grow"
+          aria-label={word("ui/maintenance.reason")}
+          placeholder={word("ui/maintenance.reason")}
+          value={reason}
+          onChange={(event) => setReason(event.currentTarget.value)}
+        />
+        <HowLong forMs={forMs} choose={setForMs} />
+        <Button type="submit" disabled={reason.trim() === ""}>
+          {word("ui/maintenance.begin")}
+        </Button>
+      </form>
+    </>
+  );
+}
+
+export function HowLong({
+  forMs,
+  choose,
+}: {
+  readonly forMs: number;
+  readonly choose: (forMs: number) => void;
+}): ReactElement {
+  const { word } = useWords();
+  return (
+    <SegmentedControl
+      aria-label={word("ui/maintenance.for")}
+      value={String(forMs)}
+      onChange={(value) => choose(Number(value))}
+      data={hours.map((one) => ({ value: String(one * hourMs), label: word("ui/maintenance.hours", { hours: one }) }))}
+    />
+  );
+}
+
+function Known({
+  known,
+  assessments,
+  planBack,
+}: {
+  readonly planBack: ReactElement;
+  readonly known: Maintenance;
+  readonly assessments: readonly Assessment[];
+}): ReactElement {
+  const { word } = useWords();
+  const isOver = useClock((now) => known.untilMs <= now);
+  const changed = changedSince(known, assessments);
+  return (
+    <>
+      <div className="row between wraps">
+        <span>
+          {word(isOver ? "ui/maintenance.over" : "ui/maintenance.until")} <At atMs={known.untilMs} />
+          {word("ui/colon")}
+          {known.reason} <span className="dim">({known.operator})</span>
+        </span>
+        <Button variant="default" onClick={() => void ask(request("maintenance:end", { node: known.node }))}>
+          {word("ui/maintenance.end")}
+        </Button>
+      </div>
+      <p className="dim" style={{ margin: "8px 0 4px" }}>
+        {word(`ui/maintenance.${changed === null ? "untold" : changed.length === 0 ? "as-before" : "not-as-before"}`)}
+      </p>
+      <Aside node={known.node} assessments={assessments} />
+      {changed !== null && changed.length > 0 && (
+        <div className="acts">
+          {changed.map((one) => (
+            <ChangedServer key={`${one.clusterId} ${one.member}`} changed={one} />
+          ))}
+        </div>
+      )}
+      {changed?.some(({ act }) => act !== null) === true && planBack}
+    </>
+  );
+}
+
+/** What is found there meanwhile, for whoever works on it. */
+function Aside({ node, assessments }: Props): ReactElement | null {
+  const { word, said, has } = useWords();
+  const found = assessments.flatMap(({ clusterId, setAside, members }) => {
+    const own = members.filter((one) => one.node === node).map(({ member }) => member);
+    return setAside
+      .filter(({ subject }) =>
+        subject.kind === "node" ? subject.node === node : subject.kind !== "cluster" && own.includes(subject.member),
+      )
+      .map((finding) => ({ key: `${clusterId} ${finding.code} ${JSON.stringify(finding.subject)}`, finding }));
+  });
+  if (found.length === 0) return null;
+  return (
+    <details>
+      <summary>{word("ui/maintenance.aside", { count: found.length })}</summary>
+      <ul className="plain-list">
+        {found.map(({ key, finding }) => (
+          <li key={key}>{said(saidOf(finding, has))}</li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
+function ChangedServer({
+  changed: { clusterId, name, member, before, now, act },
+}: {
+  readonly changed: Changed;
+}): ReactElement {
+  const { word, has } = useWords();
+  const { title } = useActWords();
+  const role = (code: string): string => (has(code) ? word(code) : code);
+  return (
+    <div>
+      <span className="strong">
+        {name}
+        {word("ui/colon")}
+        {member}
+      </span>
+      <span className="small">
+        {word("ui/maintenance.was", { before: role(before), now: now === null ? word("ui/level.unknown") : role(now) })}
+      </span>
+      {act !== null && (
+        <Button
+          variant="default"
+          size="compact-sm"
+          onClick={() => go({ kind: "cluster", clusterId, page: "recovery", wanted: act })}
+        >
+          {title(act)}…
+        </Button>
+      )}
+    </div>
+  );
+}

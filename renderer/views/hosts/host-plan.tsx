@@ -1,0 +1,120 @@
+import { Alert, Button, TextInput } from "@mantine/core";
+import { useState, type ReactElement } from "react";
+import type { HostPlan } from "../../../contract/model/maintenance";
+import type { Sentence } from "../../../contract/i18n/message";
+import { request } from "../../api";
+import { useActWords } from "../../i18n/act-words";
+import { useWords } from "../../i18n/words";
+import { ask, go, useStore } from "../../state/store";
+import { ApproveButton, TypedConfirmation } from "../recovery/confirm";
+import { RiskText } from "../recovery/offers";
+import { PlanSteps } from "../recovery/plan-steps";
+import { HowLong, hourMs } from "./host-maintenance";
+
+export interface PlannedHost {
+  readonly plan: HostPlan;
+  readonly way: "away" | "back";
+}
+
+interface Props extends PlannedHost {
+  readonly node: string;
+  /** With why it did not come to its end, or null. */
+  readonly close: (problem: Sentence | null) => void;
+}
+
+/** The plans of all clusters on a host, read together and approved once. */
+export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
+  const { word, said } = useWords();
+  const [typed, setTyped] = useState("");
+  const [reason, setReason] = useState("");
+  const [forMs, setForMs] = useState(hourMs);
+  const [isRunning, setRunning] = useState(false);
+  const { hostPlanId, parts, objections } = plan;
+
+  async function approve(): Promise<void> {
+    setRunning(true);
+    close(await ask(request("maintenance:approve", { node, hostPlanId, typed, reason: reason.trim(), forMs })));
+  }
+
+  return (
+    <>
+      <div>
+        <h1 style={{ overflowWrap: "anywhere" }}>{word(`ui/host-plan.${way}`, { node })}</h1>
+        <p className="dim">
+          {word(parts.length + objections.length === 0 ? "ui/host-plan.nothing" : `ui/host-plan.${way}.help`)}
+        </p>
+      </div>
+      {parts.map((part, at) => (
+        <Part key={part.plan.planId} {...part} number={at + 1} />
+      ))}
+      <div className="foot">
+        {objections.map((one, at) => (
+          <Alert key={at} color="orange">
+            {one.name}
+            {word("ui/colon")}
+            {said(one.reason)}
+          </Alert>
+        ))}
+        <fieldset className="approval" disabled={isRunning} style={{ border: 0, margin: 0, padding: 0 }}>
+          <TextInput
+            className="grow"
+            label={word("ui/maintenance.reason")}
+            required
+            value={reason}
+            onChange={(event) => setReason(event.currentTarget.value)}
+          />
+          {way === "away" && <HowLong forMs={forMs} choose={setForMs} />}
+          <TypedConfirmation text={node} typed={typed} type={setTyped} />
+          <Button variant="default" size="sm" onClick={() => close(null)}>
+            {word("ui/cancel")}
+          </Button>
+          <ApproveButton
+            isOpen={typed === node && reason.trim() !== "" && parts.length > 0 && objections.length === 0}
+            isAsking={isRunning}
+            approve={approve}
+          >
+            {word("ui/host-plan.run")}
+          </ApproveButton>
+        </fieldset>
+      </div>
+    </>
+  );
+}
+
+function Part({ name, plan, number }: HostPlan["parts"][number] & { readonly number: number }): ReactElement {
+  const { word, said } = useWords();
+  const { title, effect } = useActWords();
+  const { clusterId } = plan;
+  const state = useStore(
+    ({ runs }) =>
+      Object.values(runs).find((run) => run.fingerprint === plan.fingerprint && run.approvedAt >= plan.madeAt)?.state,
+  );
+  return (
+    <div className="beside">
+      <PlanSteps steps={plan.steps} />
+      <section className="card pad" aria-label={name}>
+        <h2>
+          {number}. {name}
+          {word("ui/colon")}
+          {title(plan)}
+        </h2>
+        <p className="small">
+          <RiskText risk={plan.risk} />
+        </p>
+        {plan.warnings.length === 0 && <p>{effect(plan)}</p>}
+        {plan.warnings.map((one, at) => (
+          <p key={at}>{said(one)}</p>
+        ))}
+        {state !== undefined && (
+          <Button
+            variant="light"
+            size="compact-sm"
+            onClick={() => go({ kind: "cluster", clusterId, page: "recovery" })}
+          >
+            {word(`ui/run.${state}`)}
+          </Button>
+        )}
+      </section>
+    </div>
+  );
+}

@@ -1,0 +1,46 @@
+import { NativeSelect, SimpleGrid, Title } from "@mantine/core";
+import type { ReactElement } from "react";
+import { columnMeanings, type ColumnChoice, type ColumnMeaning, type ImportColumn } from "../../../contract/model/hosts";
+import { visible } from "../../../contract/logic/visible";
+import { useWords } from "../../i18n/words";
+
+interface ImportColumnsProps {
+  readonly columns: readonly ImportColumn[];
+  readonly change: (columns: readonly ColumnChoice[]) => void;
+}
+
+/** Shows how each column of a table was understood, and lets the operator correct it. */
+export function ImportColumns({ columns, change }: ImportColumnsProps): ReactElement | null {
+  const { word } = useWords();
+  if (columns.length === 0) return null;
+  // The column that had this meaning gives it up.
+  const choose = (changed: number, chosen: ColumnMeaning): void =>
+    change(
+      columns.map(({ meaning }, index) => ({
+        column: String(index + 1),
+        meaning: index === changed ? chosen : meaning === chosen ? "ignore" : meaning,
+      })),
+    );
+  return (
+    <section aria-label={word("ui/import.columns")}>
+      <Title order={3} size="h5" mb={4}>
+        {word("ui/import.columns")}
+      </Title>
+      <SimpleGrid cols={5} spacing="xs" style={{ overflowWrap: "anywhere" }}>
+        {columns.map(({ heading, meaning, example }, index) =>
+          heading === "" && example === "" ? null : (
+            <NativeSelect
+              key={index}
+              label={visible(heading) || word("ui/import.column", { number: index + 1 })}
+              description={visible(example)}
+              inputWrapperOrder={["label", "input", "description"]}
+              data={columnMeanings.map((value) => ({ value, label: word(`ui/import.meaning.${value}`) }))}
+              value={meaning}
+              onChange={(event) => choose(index, columnMeanings[event.currentTarget.selectedIndex] ?? meaning)}
+            />
+          ),
+        )}
+      </SimpleGrid>
+    </section>
+  );
+}

@@ -1,0 +1,227 @@
+import { Alert, Button, Checkbox, Code, Group, Loader, Select, Stack, Switch, Text, TextInput } from "@mantine/core";
+import { IconRefresh } from "@tabler/icons-react";
+import { useVirtualizer } from "@tanstack/react-virtual";
+import { useEffect, useRef, useState, type CSSProperties, type ReactElement } from "react";
+import type { Assessment } from "../../../contract/model/assessment";
+import { dateOf, formatUnit } from "../../../contract/i18n/format";
+import type { LogLine, Logs } from "../../../contract/model/logs";
+import { visible } from "../../../contract/logic/visible";
+import { useFilterKey } from "../../search/keys";
+import { useWords } from "../../i18n/words";
+import { useClock } from "../../state/clock";
+import { LevelBadge } from "./level-badge";
+import { clockTime, preciseTime } from "../../charts/time-model";
+import {
+  isHiddenFrame,
+  linesFor,
+  newSince,
+  notFollowed,
+  notReadBackTo,
+  placeOf,
+  withoutTime,
+  type LogFilter,
+} from "./logs-model";
+import { useLogs } from "./use-logs";
+
+interface LogsViewProps {
+  readonly assessment: Assessment;
+  /** The moment whose lines are wanted; null: the newest. */
+  readonly atMs: number | null;
+}
+
+/** What the members write, on one time line, with known lines explained; new lines appear by themselves. */
+export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
+  const { word, said } = useWords();
+  const [isLive, setLive] = useState(true);
+  const { logs, isReading, readAgain, readings } = useLogs(assessment.clusterId, isLive, atMs);
+  const [filter, setFilter] = useState<LogFilter>({ member: null, text: "", onlyExplained: false });
+  const field = useRef<HTMLInputElement>(null);
+  useFilterKey(field);
+  const shown = linesFor(logs?.lines ?? [], filter);
+  return (
+    <Stack>
+      <Group align="end">
+        <TextInput
+          ref={field}
+          label={word("ui/log-filter")}
+          value={filter.text}
+          onChange={(event) => setFilter({ ...filter, text: event.currentTarget.value })}
+          flex="1 1 140px"
+        />
+        <Select
+          label={word("ui/log-member")}
+          placeholder={word("ui/log-all")}
+          w={150}
+          data={assessment.members.map(({ member }) => member)}
+          value={filter.member}
+          onChange={(member) => setFilter({ ...filter, member })}
+          clearable
+          clearButtonProps={{ "aria-label": word("ui/log-all") }}
+        />
+        <Checkbox
+          label={word("ui/log-explained")}
+          checked={filter.onlyExplained}
+          onChange={(event) => setFilter({ ...filter, onlyExplained: event.currentTarget.checked })}
+          mb={8}
+        />
+        <Switch
+          label={word("ui/log-live")}
+          checked={isLive}
+          onChange={(event) => setLive(event.currentTarget.checked)}
+          mb={8}
+        />
+        <Button
+          variant="default"
+          leftSection={<IconRefresh size={16} aria-hidden />}
+          loading={isReading}
+          onClick={readAgain}
+        >
+          {word("ui/log-read")}
+        </Button>
+      </Group>
+      {logs?.sources
+        .filter(({ reason }) => reason !== null)
+        .map(({ member, reason, ask: command }) => (
+          <Alert key={member} color="orange">
+            {reason === null ? "" : said(reason)} {command !== "" && <Code>{visible(command)}</Code>}
+          </Alert>
+        ))}
+      {logs === null && isReading && <Loader role="status" aria-label={word("ui/loading")} />}
+      {logs !== null && <Limits logs={logs} atMs={atMs} isLive={isLive} />}
+      {logs?.lines.some((line) => isHiddenFrame(line, filter)) === true && (
+        <Text size="sm">{word("ui/log-frames-hidden")}</Text>
+      )}
+      {logs?.sources.some(({ reason }) => reason === null) === true && shown.length === 0 && (
+        <Text>{word("ui/log-none")}</Text>
+      )}
+      {shown.length > 0 && <Lines key={JSON.stringify([readings, filter])} lines={shown} atMs={atMs} />}
+    </Stack>
+  );
+}
+
+interface LimitsProps {
+  readonly logs: Logs;
+  readonly atMs: number | null;
+  readonly isLive: boolean;
+}
+
+/** Whose silence among the lines means nothing. */
+function Limits({ logs, atMs, isLive }: LimitsProps): ReactElement {
+  const { word, language } = useWords();
+  const time = useClock((now) => clockTime(atMs ?? now, now, language, true));
+  const late = atMs === null ? [] : notReadBackTo(atMs, logs);
+  const untimed = withoutTime(logs.lines);
+  const unfollowed = isLive ? notFollowed(logs) : [];
+  return (
+    <>
+      {late.length > 0 && <Text size="sm">{word("ui/log-begins-later", { time, members: late.join(", ") })}</Text>}
+      {untimed.length > 0 && <Text size="sm">{word("ui/log-without-time", { members: untimed.join(", ") })}</Text>}
+      {unfollowed.length > 0 && (
+        <Text size="sm">{word("ui/log-not-followed", { members: unfollowed.join(", ") })}</Text>
+      )}
+    </>
+  );
+}
+
+interface LinesProps {
+  readonly lines: readonly LogLine[];
+  readonly atMs: number | null;
+}
+
+/** The newest first. Who has scrolled to a line keeps it before them, and is told how many came meanwhile. */
+function Lines({ lines: all, atMs }: LinesProps): ReactElement {
+  const { word } = useWords();
+  const frame = useRef<HTMLDivElement>(null);
+  const [held, setHeld] = useState<readonly LogLine[] | null>(null);
+  const lines = held ?? all;
+  const news = newSince(held?.[0], all);
+  const wanted = atMs === null ? null : placeOf(lines, atMs);
+  const oldest = lines.findLast(({ at }) => at !== null)?.at ?? null;
+  const isOfToday = useClock((now) => oldest === null || preciseTime(oldest, now).length <= "00:00:00.000".length);
+  const memberWidth = Math.min(22, Math.max(...lines.map(({ member }) => member.length)) + 2);
+  const rows = useVirtualizer({
+    count: lines.length,
+    getScrollElement: () => frame.current,
+    estimateSize: () => 26,
+    overscan: 20,
+  });
+  const first = useRef(wanted);
+  useEffect(() => {
+    if (first.current !== null && first.current > 0) rows.scrollToIndex(first.current, { align: "center" });
+    // Once: from then on the person scrolls.
+    first.current = null;
+  }, [rows]);
+  return (
+    <div className="log-frame">
+      {news !== 0 && (
+        <Button size="xs" className="log-news" onClick={() => frame.current?.scrollTo(0, 0)}>
+          {news === null ? word("ui/log-news-many") : word("ui/log-news", { count: news })}
+        </Button>
+      )}
+      <div
+        ref={frame}
+        onScroll={({ currentTarget: { scrollTop } }) => {
+          if (scrollTop > 0 !== (held !== null)) setHeld(scrollTop > 0 ? all : null);
+        }}
+        className="log-lines"
+        style={{ "--member-width": `${memberWidth}ch`, "--time-width": isOfToday ? "80px" : "155px" } as CSSProperties}
+        role="log"
+        tabIndex={0}
+        aria-label={word("ui/logs")}
+      >
+        <div style={{ height: rows.getTotalSize(), position: "relative" }}>
+          {rows.getVirtualItems().map((row) => {
+            const line = lines[row.index];
+            return line === undefined ? null : (
+              <div
+                key={row.key}
+                ref={rows.measureElement}
+                data-index={row.index}
+                className={row.index === wanted ? "log-line wanted" : "log-line"}
+                style={{ transform: `translateY(${row.start}px)` }}
+              >
+                <Line line={line} />
+              </div>
+            );
+          })}
+        </div>
+      </div>
+    </div>
+  );
+}
+
+function Line({ line }: { readonly line: LogLine }): ReactElement {
+  const { word, has, language } = useWords();
+  const at = dateOf(line.at ?? Number.NaN)?.getTime();
+  const time = useClock((now) => (at === undefined ? "" : preciseTime(at, now)));
+  const { explanation } = line;
+  return (
+    <>
+      <Text
+        size="xs"
+        c="dimmed"
+        className="log-time"
+        title={at === undefined ? at : formatUnit(at, "instant", language)}
+      >
+        {time}
+      </Text>
+      <Text size="xs" fw={600} className="log-member">
+        {line.member}
+      </Text>
+      <div>
+        <Text size="xs" ff="monospace" className="log-text">
+          {visible(line.text)}
+        </Text>
+        {explanation !== null && (
+          <Group gap="xs" pt={2} pb={6}>
+            <LevelBadge level={explanation.level} size="sm" />
+            <Text size="xs" fw={600}>
+              {word(explanation.code)}
+            </Text>
+            {has(`${explanation.code}.remedy`) && <Text size="xs">{word(`${explanation.code}.remedy`)}</Text>}
+          </Group>
+        )}
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,48 @@
+import { Button, Group, Stack, Switch, Text, Title } from "@mantine/core";
+import { useEffect, useState, type ReactElement } from "react";
+import { request } from "../../api";
+import { useWords } from "../../i18n/words";
+import { ask, useStore } from "../../state/store";
+
+/** Which version this is, and what a person attaches to a report of a fault. */
+export function HelpSettings(): ReactElement {
+  const { word } = useWords();
+  const preferences = useStore((state) => state.preferences);
+  const [version, setVersion] = useState<string | null>(null);
+  const [savedTo, setSavedTo] = useState<string | null>(null);
+  useEffect(() => {
+    void ask(request("about:read", undefined)).then((about) => setVersion(about?.version ?? null));
+  }, []);
+  const save = async (): Promise<void> => {
+    const saved = await ask(request("diagnostics:save", undefined));
+    if (saved !== null) setSavedTo(saved.path);
+  };
+  return (
+    <Stack mt="xl" gap="xs">
+      <Title order={2} size="h3">
+        {word("ui/help")}
+      </Title>
+      {version !== null && <Text size="sm">{word("ui/help.version", { version })}</Text>}
+      <Switch
+        label={word("ui/help.debug-log")}
+        checked={preferences.debugLog === true}
+        onChange={(event) =>
+          void ask(request("preferences:write", { ...preferences, debugLog: event.currentTarget.checked }))
+        }
+      />
+      <Text size="sm" c="dimmed">
+        {word("ui/help.diagnostics-hold")}
+      </Text>
+      <Group>
+        <Button variant="default" onClick={() => void save()}>
+          {word("ui/help.save-diagnostics")}
+        </Button>
+      </Group>
+      {savedTo !== null && (
+        <Text size="sm" role="status" style={{ overflowWrap: "anywhere" }}>
+          {word("ui/help.saved", { path: savedTo })}
+        </Text>
+      )}
+    </Stack>
+  );
+}

@@ -1,0 +1,69 @@
+import { Group, Switch, TextInput } from "@mantine/core";
+import type { ReactElement } from "react";
+import type { Preferences } from "../../../contract/model/preferences";
+import { useWords } from "../../i18n/words";
+import { sound } from "../../state/alarm-sound";
+
+interface NotificationSettingsProps {
+  readonly preferences: Preferences;
+  readonly change: (changed: Partial<Preferences>) => void;
+}
+
+/** When a person may be called, and when not. */
+export function NotificationSettings({ preferences, change }: NotificationSettingsProps): ReactElement {
+  const { word } = useWords();
+  const { notifies = true, sounds = false, quietHours } = preferences;
+  const hours = quietHours ?? { fromMinute: 22 * 60, untilMinute: 7 * 60 };
+  return (
+    <>
+      <Switch
+        label={word("ui/notifies")}
+        description={word("ui/notifies.help")}
+        checked={notifies}
+        onChange={(event) => change({ notifies: event.currentTarget.checked })}
+      />
+      <Switch
+        label={word("ui/sounds")}
+        checked={sounds}
+        disabled={!notifies}
+        onChange={(event) => {
+          change({ sounds: event.currentTarget.checked });
+          if (event.currentTarget.checked) sound("critical");
+        }}
+      />
+      <Switch
+        label={word("ui/quiet-hours")}
+        description={word("ui/quiet-hours.help")}
+        checked={quietHours !== undefined}
+        disabled={!notifies}
+        onChange={(event) => change({ quietHours: event.currentTarget.checked ? hours : undefined })}
+      />
+      {notifies && quietHours !== undefined && (
+        <Group grow>
+          {(["fromMinute", "untilMinute"] as const).map((edge) => (
+            <TextInput
+              key={edge}
+              type="time"
+              label={word(`ui/quiet-hours.${edge}`)}
+              value={clock(quietHours[edge])}
+              onChange={(event) => {
+                const minute = minuteOf(event.currentTarget.value);
+                if (minute !== null) change({ quietHours: { ...quietHours, [edge]: minute } });
+              }}
+            />
+          ))}
+        </Group>
+      )}
+    </>
+  );
+}
+
+function clock(minute: number): string {
+  return [Math.floor(minute / 60), minute % 60].map((part) => String(part).padStart(2, "0")).join(":");
+}
+
+/** Null while it is being typed. */
+function minuteOf(typed: string): number | null {
+  const [, hours, minutes] = /^(\d\d):(\d\d)/.exec(typed) ?? [];
+  return hours === undefined ? null : Number(hours) * 60 + Number(minutes);
+}

@@ -1,8 +1,0 @@
-type Fakes = Record<`fake/${string}`, string>;
-
-// The words of fakes and of an engine made for a test.
-declare module "../../contract/sentence" {
-  // oxlint-disable-next-line typescript/no-empty-object-type -- adds to what the parts of the app have
-  interface Messages extends Fakes {}
-}
-export {};

@@ -1,0 +1,32 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import type * as Pace from "../../../main/monitor/pace";
+import { startEmbeddedCluster, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
+import { openCore, type OpenCore } from "./open-core";
+
+// Fakes the thousands of other hosts, for which a healthy cluster has to wait.
+vi.mock("../../../main/monitor/pace", async (real) => ({
+  ...(await real<typeof Pace>()),
+  pausesMs: () => ({ close: 1_000, calm: 3_600_000 }),
+}));
+
+let lab: EmbeddedCluster;
+let core: OpenCore;
+
+beforeEach(async () => {
+  lab = await startEmbeddedCluster();
+  core = openCore(lab.sshConfigPath, { watch: true });
+});
+afterEach(async () => {
+  await core.close();
+  await lab.stop();
+});
+
+it("sees that a primary died on a living host, long before its cluster's turn", async () => {
+  const { clusterId } = await core.add(lab.nodes[0].name, "postgresql", "one of many");
+  // By the fleet's rows: a cluster that is opened is read sooner anyway.
+  const row = async () => (await core.ask("fleet:read", undefined))[0];
+  const readNow = () => core.ask("cluster:refresh", { clusterId }).then(row);
+  await expect.poll(async () => (await readNow())?.tolerates, { timeout: 60_000 }).toBe(2);
+  await lab.killPrimary();
+  await expect.poll(async () => (await row())?.level, { timeout: 90_000 }).toBe("critical");
+});

@@ -1,0 +1,181 @@
+import { spawn, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { runCommand } from "../../../main/cli/command";
+import type { CommandParts } from "../../../main/cli/context";
+import { startEmbeddedCluster, whatIsMissing, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
+
+const missing = process.env.CI === "true" ? null : whatIsMissing();
+const patiently = { timeout: 120_000, interval: 100 };
+
+// Each test goes on from the cluster that the one before it left, so none can be retried alone.
+describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}`, { retry: 0 }, () => {
+  let lab: EmbeddedCluster;
+  let data: string;
+  const children: ChildProcess[] = [];
+  const withPaths = (argv: string[]) => [...argv, "--data", data, "--ssh-config", lab.sshConfigPath];
+
+  async function evenkeel(line: string, more: Partial<CommandParts> = {}, onLine = (_line: string) => {}) {
+    const lines: string[] = [];
+    const out = (text: string) => {
+      lines.push(text);
+      onLine(text);
+    };
+    const parts = { version: "0", standardDirectory: data, out, err: () => {}, ...more };
+    const code = await runCommand(withPaths(line.split(" ")), parts);
+    return { code, out: lines.join("\n") };
+  }
+  const json = async (line: string) => {
+    const { code, out } = await evenkeel(`${line} --json`);
+    return { code, ...JSON.parse(out) };
+  };
+
+  /** The program in a process of its own. */
+  function start(line: string) {
+    const entry = resolve(import.meta.dirname, "../../../main/cli/index.ts");
+    const child = spawn(process.execPath, ["--import", "tsx", entry, ...withPaths(line.split(" "))]);
+    children.push(child);
+    let text = "";
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", (piece) => (text += String(piece)));
+    const exited = once(child, "close").then(([code]) => code);
+    const waitFor = (pattern: RegExp) => expect.poll(() => text, patiently).toMatch(pattern);
+    return { child, exited, waitFor, text: () => text };
+  }
+
+  const lastRun = async () => (await json("runs demo")).runs[0];
+  const acknowledge = async () => expect((await evenkeel(`runs acknowledge ${(await lastRun()).runId}`)).code).toBe(0);
+  const primary = async () => (await lab.primary())?.name;
+
+  beforeAll(async () => {
+    lab = await startEmbeddedCluster();
+    data = mkdtempSync(join(tmpdir(), "evenkeel-terminal-"));
+    expect(await evenkeel("add keel-1 --name demo")).toMatchObject({ code: 0 });
+  });
+  afterAll(async () => {
+    for (const child of children) child.kill("SIGKILL");
+    await lab.stop();
+    rmSync(data, { recursive: true, force: true });
+  });
+
+  it("shows the status, and what can be done now", async () => {
+    const { out } = await evenkeel("status demo");
+    expect(out).toMatch(
+      /^CLUSTER +ENGINE +HEALTH +BALANCE +CONSISTENCY .*\ndemo +postgresql +(ok|watch) +\w+ +ok +3 +2 /,
+    );
+    expect(out).toMatch(/^keel-1 +keel-1 +primary /m);
+    expect((await evenkeel("check demo")).out).toMatch(
+      /^EVENKEEL (OK|WARNING) - demo: [^|\n]+ \| members=3;;;0 .*hosts_reachable=3;;;0;3 failures_tolerated=2 /,
+    );
+    const { actions } = await json("actions demo");
+    expect(actions).toContainEqual(
+      expect.objectContaining({ name: "switchover", target: "keel-2", isAvailable: true }),
+    );
+    const failovers = actions.filter(({ name }) => name === "failover");
+    expect(failovers[0]).toMatchObject({ isAvailable: false, blockers: [{ text: expect.any(String) }] });
+    expect(await json("failover demo keel-2 --yes")).toMatchObject({ code: 1, outcome: "refused", run: null });
+  });
+
+  it("sends nothing for a dry run, a wrong confirmation, a wrong fingerprint or no answer", async () => {
+    await lab.psql("keel-1", "CREATE TABLE sold AS SELECT 42 AS id");
+    await expect.poll(() => lab.psql("keel-2", "SELECT id FROM sold"), patiently).toEqual([{ id: 42 }]);
+    await lab.killPrimary();
+    const dryRun = await evenkeel("failover demo keel-2 --dry-run");
+    expect(dryRun).toEqual({
+      code: 0,
+      out: expect.stringMatching(/Promote keel-2\n.*\n +\| [^]*--fingerprint [0-9a-f]{64}$/),
+    });
+    const input = { isTerminal: true, read: () => Promise.resolve("yes") };
+    for (const [flags, more] of [
+      ["", { input }],
+      [` --fingerprint ${"0".repeat(64)}`, {}],
+      ["", {}],
+    ] as const) {
+      const { code, out } = await evenkeel(`failover demo keel-2${flags}`, more);
+      expect([code, out]).toEqual([1, expect.stringContaining("Refused. Nothing was sent.")]);
+    }
+    expect([await primary(), await json("runs")]).toEqual([undefined, { code: 0, runs: [], total: 0 }]);
+  });
+
+  it("fails over after the typed confirmation, and finishes although its terminal hangs up", async () => {
+    const { plan } = await json("failover demo keel-2 --dry-run");
+    const { child, waitFor, exited } = start("failover demo keel-2 --reason drill");
+    await waitFor(/to run this plan: $/);
+    expect(await json("runs undo none")).toMatchObject({ code: 3 });
+    expect(await json("recover demo start-primary keel-1 --yes")).toMatchObject({
+      code: 1,
+      blockers: [{ code: "cli/other-command-running" }],
+    });
+    child.stdin.write(`${plan.confirmation}\n`);
+    await waitFor(/Run \w{8} started/);
+    child.stdout.destroy();
+    child.kill("SIGHUP");
+    expect(await exited).toBe(0);
+    expect([await primary(), await lab.psql("keel-2", "SELECT id FROM sold")]).toEqual(["keel-2", [{ id: 42 }]]);
+    const { run } = await json(`runs show ${(await lastRun()).runId.slice(0, 8)}`);
+    expect(run).toMatchObject({ state: "done", reason: "drill", fingerprint: plan.fingerprint });
+  });
+
+  it("rejoins the old primary by fingerprint, once the failover is acknowledged", async () => {
+    const early = await evenkeel("recover demo rejoin-as-standby --yes");
+    expect(early).toEqual({ code: 1, out: expect.stringMatching(/evenkeel runs acknowledge \w{8}/) });
+    await acknowledge();
+    const { plan } = await json("recover demo rejoin-as-standby --dry-run");
+    const rejoined = await json(`recover demo rejoin-as-standby keel-1 --fingerprint ${plan.fingerprint}`);
+    expect(rejoined).toMatchObject({ code: 0, outcome: "done" });
+    const streaming = await lab.psql(
+      "keel-2",
+      "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'",
+    );
+    expect(streaming).toContainEqual({ application_name: "keel-1" });
+    await acknowledge();
+  });
+
+  it("runs, stops, undoes and acknowledges through a running watch", async () => {
+    const watch = start("watch");
+    await watch.waitFor(/^\[\w+\] demo/m);
+    let id = "";
+    let stop: ReturnType<typeof evenkeel> | undefined;
+    const stopped = await evenkeel("switchover demo keel-1 --yes", {}, (line) => {
+      id = /^Run (\w{8}) started/.exec(line)?.[1] ?? id;
+      if (/^ {2}\d\. Stop .*: sent/.test(line)) stop ??= evenkeel(`runs stop ${id}`);
+    });
+    expect([stopped.code, await stop]).toEqual([2, { code: 0, out: `Run ${id} will stop after its current step.` }]);
+    expect(stopped.out).toContain(`evenkeel runs undo ${id}`);
+    expect(lab.isRunning("keel-2")).toBe(false);
+
+    expect(await json(`runs undo ${id} --yes`)).toMatchObject({ code: 0, outcome: "undone" });
+    expect(await primary()).toBe("keel-2");
+    await acknowledge();
+    expect((await json(`runs show ${id}`)).run.events.map(({ kind }) => kind)).toEqual([
+      "approved",
+      "stop-asked",
+      "undo-approved",
+      "acknowledged",
+    ]);
+    await watch.waitFor(/^\[undone\] demo: /m);
+    watch.child.kill("SIGTERM");
+    expect(await watch.exited).toBe(0);
+    expect((await evenkeel(`verify-audit ${join(data, "journal.log")}`)).code).toBe(0);
+  });
+
+  it("reports a run that was killed: in runs, in check, and when watch starts", async () => {
+    const killed = start("recover demo restart-server keel-3 --yes");
+    await killed.waitFor(/: sent/);
+    killed.child.kill("SIGKILL");
+    await killed.exited;
+    const journal = readFileSync(join(data, "journal.log"));
+    const { runId, state } = await lastRun();
+    expect(["in-doubt", "stopped"]).toContain(state);
+    expect((await evenkeel("check demo")).out).toContain(`evenkeel runs show ${runId.slice(0, 8)}`);
+    expect(readFileSync(join(data, "journal.log")).equals(journal)).toBe(true);
+    const watch = start("watch");
+    await watch.waitFor(
+      new RegExp(`^\\[urgent\\] demo: Run ${runId.slice(0, 8)} \\(Restart keel-3\\).*\\n {2}1\\. `, "m"),
+    );
+    watch.child.kill("SIGTERM");
+    expect(await watch.exited).toBe(0);
+  });
+});

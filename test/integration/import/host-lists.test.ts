@@ -1,0 +1,209 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, relative } from "node:path";
+import { strToU8, zipSync } from "fflate";
+import iconv from "iconv-lite";
+import { afterAll, describe, expect, it } from "vitest";
+import { readHosts } from "../../../main/import/read-hosts";
+
+const root = mkdtempSync(join(tmpdir(), "evenkeel-lists-"));
+afterAll(() => rmSync(root, { recursive: true }));
+
+/** Writes files into a new directory and imports `path` from it. Each host becomes `name=user@host:port[groups]`. */
+async function read(files, { path = Object.keys(files)[0], columns = [] } = {}) {
+  const directory = mkdtempSync(join(root, "case-"));
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), content);
+  }
+  const own = {
+    path: relative(".", join(directory, "config")),
+    read: () => Promise.resolve({ hosts: [{ alias: "a" }], refused: [] }),
+  };
+  const { format, encoding, found } = await readHosts(join(directory, path), null, own, columns);
+  const hosts = found.hosts.map(
+    ({ name, login: { user, host, port }, groups }) =>
+      `${name}=${user ? `${user}@` : ""}${host}${port ? `:${port}` : ""}${groups.length > 0 ? `[${groups}]` : ""}`,
+  );
+  const list = (problems) => problems.map(({ what }) => what.code.replace("import/", ""));
+  return { format, encoding, hosts, errors: list(found.unreadable), notes: list(found.notTaken), found };
+}
+
+function createWorkbook(sheets) {
+  const names = Object.keys(sheets);
+  const cell = (value, column, row) =>
+    `<c r="${"ABCDEF"[column]}${row + 1}"${typeof value === "number" ? `><v>${value}</v>` : ` t="inlineStr"><is><t>${value}</t></is>`}</c>`;
+  const type = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
+  const parts = {
+    "xl/workbook.xml": `<workbook xmlns:r="${type}"><sheets>${names.map((name, at) => `<sheet name="${name}" sheetId="${at + 1}" r:id="r${at}"/>`).join("")}</sheets></workbook>`,
+    "xl/_rels/workbook.xml.rels": `<Relationships>${names.map((_, at) => `<Relationship Id="r${at}" Type="${type}/worksheet" Target="worksheets/sheet${at}.xml"/>`).join("")}</Relationships>`,
+    ...Object.fromEntries(
+      names.map((name, at) => [
+        `xl/worksheets/sheet${at}.xml`,
+        `<worksheet><sheetData>${sheets[name].map((cells, row) => `<row r="${row + 1}">${cells.map((value, column) => cell(value, column, row)).join("")}</row>`).join("")}</sheetData></worksheet>`,
+      ]),
+    ),
+  };
+  return zipSync(Object.fromEntries(Object.entries(parts).map(([name, xml]) => [name, strToU8(xml)])));
+}
+
+const one = ["pg1=dba@198.51.100.7:2200"];
+
+describe("a table", () => {
+  const row = "pg1,198.51.100.7,2200,dba";
+  it.each([
+    "Server Name,IP Address,SSH Port,Login",
+    "Host,IP,Port,User",
+    "Name,Hostname,Port,Username",
+    "主机名称,内网IP,端口号,账号",
+    "服务器（必填）,ＩＰ地址,SSH端口,登录用户",
+    "# name,address,port,user",
+    "Database servers,,,\nUpdated in May,,,\n,,,\nname,address,port,user",
+  ])("has the headings %j", async (headings) => {
+    expect(await read({ "list.txt": `${headings}\n${row}\n` })).toMatchObject({
+      format: "csv",
+      hosts: one,
+      errors: [],
+      notes: [],
+    });
+  });
+
+  it.each([";", "\t", " | ", "   ", ", "])("is separated by %j, whatever the file is called", async (separator) => {
+    const text = `Host,IP,Port,User\n${row}\n`.replaceAll(",", separator);
+    for (const name of ["hosts", "hosts.ini", "hosts.xls"])
+      expect(await read({ [name]: text })).toMatchObject({ hosts: one, errors: [] });
+  });
+
+  it.each([
+    ["GBK", iconv.encode(`主机名,IP地址,端口,用户名,分组\n${row},核心库\n`, "gbk"), "核心库"],
+    [
+      "UTF-16LE",
+      iconv.encode(`主机名,IP地址,端口,用户名,分组\r\n${row},核心库\r\n`, "utf16-le", { addBOM: true }),
+      "核心库",
+    ],
+    ["UTF-16BE", iconv.encode(`name,ip,port,user,group\n${row},Data Lake\n`, "utf16-be"), "Data Lake"],
+    ["Windows-1252", iconv.encode(`name,ip,port,user,group\n${row},München Süd\n`, "win1252"), "München Süd"],
+  ])("is saved in %s", async (encoding, bytes, group) => {
+    expect(await read({ "list.csv": bytes })).toMatchObject({ encoding, hosts: [`${one[0]}[${group}]`], errors: [] });
+  });
+
+  it.each([
+    ["dba@198.51.100.7:2200", one, []],
+    ["１９８。５１。１００。７\u200b", ["pg1=198.51.100.7"], []],
+    ["[2001:db8::7]:22", ["pg1=2001:db8::7:22"], []],
+    ...[
+      "198.51.100.7/24",
+      "N/A",
+      "TBD",
+      "-",
+      "198.51.100.777",
+      "198.051.100.007",
+      "198.51.100.7-9",
+      "198.51.100.x",
+      "12",
+      "a b",
+      "a,b",
+    ].map((cell) => [cell, [], ["address-invalid"]]),
+  ])("has the address cell %j", async (cell, hosts, errors) => {
+    expect(await read({ "list.csv": `name,address\npg1,"${cell}"\n` })).toMatchObject({ hosts, errors });
+  });
+
+  it("names each row that is no host by its cause, and never shows a password", async () => {
+    const rows = [
+      "a,a.test,22.0,,s3cret",
+      ",b.test,,,",
+      "c,c.test:22,23,,",
+      "d,u:s3cret@d.test,,,",
+      "name,address,port,,password",
+      "合计,,,,",
+    ];
+    const result = await read({ "list.csv": `name,address,port,,password\n${rows.join("\n")}` });
+    expect(result).toMatchObject({
+      hosts: ["a=a.test:22", "b.test=b.test"],
+      errors: ["address-conflict", "address-invalid", "row-total"],
+      notes: ["csv-column"],
+    });
+    expect(JSON.stringify(result)).not.toContain("s3cret");
+  });
+
+  it("takes hosts whose names begin like a total, and points out a name that may be a section title", async () => {
+    const result = await read({ "list.csv": "name,address\nProduction,\ncount01,c.test\ne,e:22:root:s3cret\n" });
+    expect(result).toMatchObject({ hosts: ["Production=Production", "count01=c.test"], notes: ["row-name-only"] });
+    expect(JSON.stringify(result.found.unreadable)).toContain("e:22:…");
+  });
+
+  it("prefers the SSH port to another, and asks which of two addresses is meant", async () => {
+    const files = { "list.csv": "name,Private IP,Public IP,Port,SSH Port\npg1,198.51.100.7,203.0.113.7,5432,2200\n" };
+    expect((await read(files)).found.unreadable[0].what.facts).toEqual({ columns: "Private IP, Public IP" });
+    const columns = [{ column: "public ip", meaning: "address" }];
+    expect((await read(files, { columns })).hosts).toEqual(["pg1=203.0.113.7:2200"]);
+    expect((await read(files, { columns: [{ column: "9", meaning: "user" }] })).errors).toEqual(["column-unknown"]);
+  });
+
+  it("without known headings is read only if its shape is beyond doubt, or with the operator's columns", async () => {
+    expect((await read({ "a.csv": "198.51.100.7\n198.51.100.8\n" })).hosts).toHaveLength(2);
+    expect((await read({ "a.txt": "pg1,198.51.100.7\npg2,198.51.100.8\n" })).hosts).toEqual([
+      "pg1=198.51.100.7",
+      "pg2=198.51.100.8",
+    ]);
+    const columns = ["name", "address", "port", "user"].map((meaning, at) => ({ column: String(at + 1), meaning }));
+    for (const text of [`${row}\n`, `Rechner,Adresse,Tür,Konto\n${row}\n`]) {
+      expect(await read({ "a.txt": text })).toMatchObject({ hosts: [], errors: ["csv-no-name"] });
+      expect(await read({ "a.txt": text }, { columns })).toMatchObject({ hosts: one, errors: [] });
+    }
+  });
+
+  it("is in a workbook, behind a cover sheet", async () => {
+    const table = [["Inventory"], [], ["主机名", "IP", "端口", "用户"], ["pg1", "198.51.100.7", 2200, "dba"]];
+    const workbook = createWorkbook({ Cover: [["Read me"]], Production: table, Staging: table });
+    expect(await read({ "list.xlsx": workbook })).toMatchObject({
+      format: "xlsx",
+      hosts: one,
+      errors: [],
+      notes: ["sheet-not-read"],
+    });
+  });
+
+  it.each([
+    ["workbook-old", Buffer.from("d0cf11e0a1b11ae1", "hex")],
+    ["workbook-broken", zipSync({ "content.xml": strToU8("<a/>") })],
+    ["too-much", zipSync({ "xl/workbook.xml": new Uint8Array(65 * 2 ** 20) }, { level: 1 })],
+  ])("is refused as %s", async (code, bytes) => {
+    expect((await read({ "list.xlsx": bytes })).errors).toEqual([code]);
+  });
+});
+
+it.each([
+  ["host-list", "dba@pg1:2200 # main\npg2\npg2\n", ["pg1=dba@pg1:2200", "pg2=pg2"]],
+  ["host-list", "pg[08-09,12],kv1", ["pg08=pg08", "pg09=pg09", "pg12=pg12", "kv1=kv1"]],
+  ["host-list", "pg1:2200 dba\npg2\n", ["pg1=dba@pg1:2200", "pg2=pg2"]],
+  ["etc-hosts", "127.0.1.1 me\nff02::1 ip6-allnodes\n198.51.100.7\tpg1.test pg1\n", ["pg1.test=198.51.100.7"]],
+  [
+    "clush-groups",
+    "pg: pg[1-3/2]\nempty:\nall: @pg kv1 @all\n",
+    ["pg1=pg1[all,pg]", "pg3=pg3[all,pg]", "kv1=kv1[all]"],
+  ],
+  ["ansible-ini", "pg1\nserver\n", ["pg1=pg1", "server=server"]],
+  [
+    "ansible-yaml",
+    '{"_meta": {"hostvars": {"pg1": {"ansible_port": 2200}}}, "pg": {"hosts": ["pg1"], "vars": {"ansible_user": "dba"}}}',
+    ["pg1=dba@pg1:2200[pg]"],
+  ],
+])("reads a file named hosts as %s: %j", async (format, text, hosts) => {
+  expect(await read({ hosts: text })).toMatchObject({ format, hosts, errors: [] });
+});
+
+it("reads a TOML inventory, and an inventory directory with its variables", async () => {
+  const toml = '[pg.hosts]\npg1 = { ansible_host = "198.51.100.7" }\n[pg.vars]\nansible_port = 2200\n';
+  const files = {
+    "site/10.toml": toml,
+    "site/more/20": "[all:vars]\nansible_user=x\n",
+    "site/group_vars/pg.yml": "ansible_user: dba",
+    "site/README.md": "a b",
+  };
+  expect(await read(files, { path: "site" })).toMatchObject({ hosts: [`${one[0]}[pg]`], errors: [] });
+});
+
+it("recognises the ssh_config in use under a relative path", async () => {
+  expect((await read({ config: "Host a\n" })).hosts).toEqual(["a=a"]);
+});

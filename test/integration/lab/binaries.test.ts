@@ -1,0 +1,31 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { chooseNewest } from "../../../tools/lab/embedded/binaries";
+import { chooseInstallLine } from "../../../tools/lab/embedded/install-postgres";
+
+it("chooses the newest server, and none that is too old, broken or only a client", () => {
+  const root = mkdtempSync(join(tmpdir(), "evenkeel-binaries-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const install = (version: string, programs = ["postgres", "initdb", "pg_ctl"], exitCode = 0) => {
+    mkdirSync(join(root, version));
+    const script = `#!/bin/sh\necho 'postgres (PostgreSQL) ${version}'\nexit ${exitCode}\n`;
+    for (const program of programs) writeFileSync(join(root, version, program), script, { mode: 0o755 });
+    return join(root, version);
+  };
+  const unusable = [install("12.22"), install("17.2", ["psql"]), install("18.1", undefined, 127), join(root, "none")];
+  expect(chooseNewest(unusable)).toBeNull();
+  expect(chooseNewest([...unusable, install("13.9"), install("16beta1")])).toMatchObject({ major: 16 });
+});
+
+it.each([
+  ["linux", "ID=ubuntu\nID_LIKE=debian\n", "sudo apt-get install postgresql"],
+  ["linux", 'ID="rocky"\nID_LIKE="rhel centos fedora"\nPLATFORM_ID="platform:el9"\n', "sudo dnf install"],
+  ["linux", 'ID="rocky"\nID_LIKE="rhel centos fedora"\nPLATFORM_ID="platform:el8"\n', "postgresql:16"],
+  ["linux", 'ID="opensuse-leap"\nID_LIKE="suse opensuse"\n', "zypper"],
+  ["linux", "VERSION_ID=arch\nID=nixos\n", "your package manager"],
+  ["darwin", "", "brew install"],
+])("names the line that installs PostgreSQL on %s %j", (platform, osRelease, expected) => {
+  expect(chooseInstallLine(platform, osRelease)).toContain(expected);
+});

@@ -1,0 +1,75 @@
+import { spawn, spawnSync, type ChildProcess } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { readBeans } from "../../../main/probe/wire/jmx";
+import type { NodeAccess } from "../../../main/ssh/access";
+import { freePort } from "../../../tools/lab/free-port";
+import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
+
+const hasJava = spawnSync("java", ["-version"]).status === 0;
+
+describe.skipIf(cannotRun || !hasJava)("JMX of a real JVM, behind a real sshd (needs java)", () => {
+  const started: ChildProcess[] = [];
+  let directory: string;
+  let ssh: RealSsh;
+  let node: NodeAccess;
+
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), "evenkeel-jmx-"));
+    ssh = realSsh();
+    node = ssh.node(ssh.login((await ssh.sshd()).port));
+    await node.ready();
+  });
+  afterAll(async () => {
+    for (const jvm of started) jvm.kill("SIGKILL");
+    await ssh.close();
+    rmSync(directory, { recursive: true });
+  });
+
+  /** It runs keytool, which every Java has and which waits for its input, and calls itself by a name that leads nowhere. */
+  async function toldWith(...settings: readonly string[]): Promise<unknown> {
+    const target = { kind: "tcp", host: "127.0.0.1", port: await freePort(["127.0.0.1"]) } as const;
+    const jmx = [`host=${target.host}`, `port=${target.port}`, "ssl=false", "authenticate=false", ...settings];
+    const options = [
+      "-Xmx64m",
+      "-XX:+UseG1GC",
+      "-Djava.rmi.server.hostname=elsewhere.invalid",
+      ...jmx.map((one) => `-Dcom.sun.management.jmxremote.${one}`),
+    ];
+    started.push(spawn("java", [...options, "-m", "java.base/sun.security.tools.keytool.Main", "-printcert"]));
+    const beans = {
+      "java.lang:type=Memory": ["HeapMemoryUsage"],
+      "java.lang:name=G1 Old*,type=GarbageCollector": ["CollectionTime"],
+    };
+    const read = async (): Promise<unknown> => {
+      const told = await readBeans(node, { kind: "jmx", service: "JMX", target, beans }, 30_000, 1 << 17);
+      // Its port is open a moment before its beans are.
+      expect(told).not.toMatch(/NoSuchObjectException|NotBoundException/);
+      return JSON.parse(told);
+    };
+    return vi.waitFor(read, { timeout: 90_000, interval: 200 });
+  }
+
+  it("tells numbers and groups of them, of beans by name and by pattern", async () => {
+    expect(await toldWith()).toMatchObject({
+      beans: [
+        { name: "java.lang:type=Memory", HeapMemoryUsage: { max: 64 << 20 } },
+        {
+          name: "java.lang:name=G1 Old Generation,type=GarbageCollector",
+          CollectionTime: expect.any(Number) as number,
+        },
+      ],
+    });
+  });
+
+  it("tells that it wants a login, or TLS", async () => {
+    const file = join(directory, "passwords");
+    writeFileSync(file, "monitorRole secret\n", { mode: 0o600 });
+    expect(JSON.stringify(await toldWith("authenticate=true", `password.file=${file}`))).toMatch(
+      /^\{"error":.*Credentials required/,
+    );
+    expect(await toldWith("ssl=true")).toEqual({ error: "javax.rmi.ssl.SslRMIClientSocketFactory" });
+  });
+});

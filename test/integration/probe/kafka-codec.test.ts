@@ -1,0 +1,53 @@
+import { describe, expect, it } from "vitest";
+import { wantedOfLayout } from "../../../main/engine/kafka/answers";
+import { decodeResponse, tellResponse } from "../../../main/probe/wire/kafka/codec";
+import { metadataFrame, metadataVersion } from "../../../tools/bench/kafka-frames";
+
+const brokers = [
+  { nodeId: 1, host: "k1", rack: "a" },
+  { nodeId: 2, host: "k2", rack: "b" },
+];
+const topicOf = (name: string, leaderId: number) => ({
+  name,
+  partitions: [0, 1].map((partitionIndex) => ({
+    errorCode: 0,
+    partitionIndex,
+    leaderId,
+    replicaNodes: [1, 2],
+    isrNodes: [leaderId],
+  })),
+});
+const told = (topics: Parameters<typeof metadataFrame>[1]): string =>
+  tellResponse("Metadata", metadataVersion, metadataFrame(brokers, topics), wantedOfLayout);
+
+describe("an answer of which only a part is wanted", () => {
+  it("is told as the same text whatever order a broker keeps its topics in", () => {
+    const [orders, payments] = [topicOf("orders", 1), topicOf("payments", 2)];
+    const text = told([orders, payments]);
+    expect(told([payments, orders])).toBe(text);
+    expect(JSON.parse(text)).toEqual({ errorCode: 0, brokers, topics: [orders, payments] });
+  });
+
+  it("is worked out anew where a single byte is another", () => {
+    const before = told([topicOf("orders", 1)]);
+    expect(told([topicOf("orders", 2)])).toBe(
+      before.replaceAll(/"leaderId":1|"isrNodes":\[1\]/g, (one) => one.replace("1", "2")),
+    );
+  });
+
+  it("holds what the whole answer holds", () => {
+    const frame = metadataFrame(brokers, [topicOf("orders", 1)]);
+    const whole = decodeResponse("Metadata", metadataVersion, frame);
+    expect(whole).toMatchObject(decodeResponse("Metadata", metadataVersion, frame, wantedOfLayout));
+    expect(whole["brokers"]).toMatchObject([{ port: 9092 }, { port: 9092 }]);
+  });
+
+  it("is refused where it ends too early, or claims more than it has", () => {
+    const frame = metadataFrame(brokers, [topicOf("orders", 1)]);
+    for (const length of [1, 20, frame.length - 1])
+      expect(() => tellResponse("Metadata", metadataVersion, frame.subarray(0, length), wantedOfLayout)).toThrow();
+    const claims = Buffer.from(frame);
+    claims[5] = 120;
+    expect(() => tellResponse("Metadata", metadataVersion, claims, wantedOfLayout)).toThrow("a list of");
+  });
+});

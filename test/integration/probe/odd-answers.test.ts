@@ -1,0 +1,217 @@
+import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { systemClock } from "../../../main/clock";
+import type { Call, Probe } from "../../../main/probe/probe";
+import { createTakeReadings } from "../../../main/probe/run-probes";
+import { OutcomeUnknown } from "../../../main/probe/wire/service-login";
+import { createWire, type Wire } from "../../../main/probe/wire/wire";
+import type { NodeAccess } from "../../../main/ssh/access";
+import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
+import { everyCertificate, passwordsOf } from "../../support/wire-parts";
+
+/** A message of PostgreSQL's server: its type, its length, its body. */
+const message = (type: string, body: Buffer): Buffer => {
+  const head = Buffer.alloc(5);
+  head.write(type);
+  head.writeInt32BE(body.length + 4, 1);
+  return Buffer.concat([head, body]);
+};
+const wants = (method: number): Buffer => message("R", Buffer.from([0, 0, 0, method]));
+const letIn = Buffer.concat([wants(0), message("Z", Buffer.from("I"))]);
+
+const redis = (port: number): Call => ({
+  kind: "redis",
+  login: { target: { kind: "tcp", host: "127.0.0.1", port }, user: "" },
+  command: ["INFO"],
+});
+const postgres = (port: number): Call => ({
+  kind: "postgres",
+  login: { target: { kind: "tcp", host: "127.0.0.1", port }, user: "monitor", database: "postgres" },
+  statement: "SELECT 1",
+});
+const http = (port: number): Call => ({
+  kind: "http",
+  login: { service: "etcd", target: { kind: "tcp", host: "127.0.0.1", port }, tls: null },
+  method: "GET",
+  path: "/health",
+});
+const words = (port: number): Call => ({
+  kind: "words",
+  service: "ZooKeeper",
+  target: { kind: "tcp", host: "127.0.0.1", port },
+  word: "srvr",
+});
+const znode = (port: number): Call => ({
+  kind: "znode",
+  service: "ZooKeeper",
+  target: { kind: "tcp", host: "127.0.0.1", port },
+  path: "/lock",
+});
+const cql = (port: number): Call => ({
+  kind: "cql",
+  login: { target: { kind: "tcp", host: "127.0.0.1", port }, user: "" },
+  statement: "SELECT JSON key FROM system.local",
+});
+const jmx = (port: number): Call => ({
+  kind: "jmx",
+  service: "JMX",
+  target: { kind: "tcp", host: "127.0.0.1", port },
+  beans: {},
+});
+const welcome = "N\0\0\0\0\0\0";
+/** What a remote call of Java returns, from its bytes in hex. */
+const returned = (value: string): Buffer => Buffer.from(`51aced0005770f01${"00".repeat(14)}${value}`, "hex");
+/** A frame that answers the question of that number; `length` is what it says of itself. */
+const frame = (id: number, opcode: number, body: Buffer, length = body.length): Buffer => {
+  const head = Buffer.from([0x84, 0, 0, id, opcode, 0, 0, 0, 0]);
+  head.writeInt32BE(length, 5);
+  return Buffer.concat([head, body]);
+};
+const ready = frame(1, 2, Buffer.alloc(0));
+const flood = Buffer.alloc(3 << 20, "A");
+
+/** What is asked, what a fake says to the first thing it hears and to all after it, and what becomes of the call. */
+const odd: readonly (readonly [string, (port: number) => Call, string | Buffer, string | Buffer, string])[] = [
+  ["PostgreSQL that wants GSSAPI", postgres, wants(7), "", "login-unsupported"],
+  ["PostgreSQL that wants SSPI", postgres, wants(9), "", "login-unsupported"],
+  ["PostgreSQL with a row of nothing", postgres, letIn, message("D", Buffer.alloc(0)), "unknown: garbled"],
+  [
+    "PostgreSQL with a column count beyond its row",
+    postgres,
+    letIn,
+    message("T", Buffer.from([127, 255])),
+    "unknown: garbled",
+  ],
+  [
+    "PostgreSQL with too long an answer",
+    postgres,
+    letIn,
+    Buffer.concat([Buffer.from("D\x7f\xff\xff\xff", "latin1"), flood]),
+    "unknown: too-large",
+  ],
+  ["Redis with a list of 2^32 entries", redis, "+PONG\r\n", "*4294967296\r\n", "unknown: silent"],
+  ["Redis with lists that want all memory", redis, "+PONG\r\n", "*30000000\r\n".repeat(40), "unknown: garbled"],
+  ["Redis with lists 60,000 deep", redis, "+PONG\r\n", "*1\r\n".repeat(60_000), "unknown: garbled"],
+  ["Redis with a length that is none", redis, "+PONG\r\n", "$five\r\nhello\r\n", "unknown: garbled"],
+  [
+    "Redis with too long an answer",
+    redis,
+    "+PONG\r\n",
+    Buffer.concat([Buffer.from("$2000000000\r\n"), flood]),
+    "unknown: too-large",
+  ],
+  ["Cassandra that is none", cql, "SSH-2.0-OpenSSH_9.2\r\n", "", "garbled"],
+  ["Cassandra with a frame that wants all memory", cql, ready, frame(2, 8, Buffer.alloc(0), 2 ** 31 - 1), "garbled"],
+  [
+    "Cassandra with a row beyond its frame",
+    cql,
+    ready,
+    frame(2, 8, Buffer.from([0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 1, 127, 255])),
+    "garbled",
+  ],
+  ["JMX that is none", jmx, "SSH-2.0-OpenSSH_9.2\r\n", "", "garbled"],
+  ["JMX with objects 60,000 deep", jmx, welcome, returned("73".repeat(60_000)), "garbled"],
+  ["JMX with a reference to nothing", jmx, welcome, returned("71007e0009"), "garbled"],
+  [
+    "JMX with an array that wants all memory",
+    jmx,
+    welcome,
+    returned(`757200025b4a${"00".repeat(11)}78707fffffff`),
+    "silent",
+  ],
+  ["HTTP that is none", http, "SSH-2.0-OpenSSH_9.2\r\n\r\n", "", "unknown: garbled"],
+  ["HTTP with a length that is none", http, "HTTP/1.1 200 OK\r\ncontent-length: -5\r\n\r\n", "", "unknown: garbled"],
+  [
+    "HTTP with too long an answer",
+    http,
+    Buffer.concat([Buffer.from("HTTP/1.1 200 OK\r\n\r\n"), flood]),
+    "",
+    "unknown: too-large",
+  ],
+  ["a znode with too long an answer", znode, flood, "", "too-large"],
+  ["a word with too long an answer", words, flood, "", "too-large"],
+];
+
+describe.skipIf(cannotRun)("services that answer what no service of their kind says, behind a real sshd", () => {
+  const servers: Server[] = [];
+  let ssh: RealSsh;
+  let node: NodeAccess;
+  let wire: Wire;
+
+  beforeAll(async () => {
+    ssh = realSsh();
+    node = ssh.node(ssh.login((await ssh.sshd()).port));
+    await node.ready();
+    wire = createWire(passwordsOf(), everyCertificate);
+  });
+  afterAll(async () => {
+    wire.close();
+    await ssh.close();
+    for (const server of servers) server.close();
+  });
+
+  async function fake(first: string | Buffer, later: string | Buffer): Promise<number> {
+    const server = createServer((socket) => {
+      let heard = 0;
+      socket.on("error", () => undefined);
+      socket.on("data", () => void socket.write((heard += 1) === 1 ? first : later));
+    });
+    servers.push(server);
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    return (server.address() as AddressInfo).port;
+  }
+
+  it.each(odd)("%s harms that call alone", async (_what, call, first, later, outcome) => {
+    const before = node.state();
+    // Another call on the same SSH connection, answered once the odd one is over.
+    const asking: Socket[] = [];
+    // One that waits for long is asked on a second connection whether it wants TLS.
+    const patient = createServer((socket) => {
+      socket.on("error", () => undefined);
+      socket.once("data", () => void asking.push(socket));
+    });
+    servers.push(patient);
+    await new Promise<void>((resolve) => patient.listen(0, "127.0.0.1", resolve));
+    const beside = wire.call(node, words((patient.address() as AddressInfo).port), 20_000);
+
+    const error: unknown = await wire.call(node, call(await fake(first, later)), 1_500, 1 << 20).then(
+      (answer) => new Error(`it was answered: ${answer.slice(0, 80)}`),
+      (reason: unknown) => reason,
+    );
+    const kind = error instanceof OutcomeUnknown ? `unknown: ${error.problem.kind}` : (error as { kind?: string }).kind;
+    expect(kind ?? String(error)).toBe(outcome);
+    for (const socket of asking) socket.end("imok");
+    expect(await beside).toBe("imok");
+    expect(node.state()).toEqual(before);
+  });
+
+  it("leaves the other probes of the same server their answers, which share its connection", async () => {
+    const answers: Readonly<Record<string, string>> = {
+      PING: "+PONG\r\n",
+      INFO: "?\r\n",
+      LASTSAVE: ":7\r\n",
+      DBSIZE: "$x\r\n",
+    };
+    const server = createServer((socket) => {
+      socket.on("error", () => undefined);
+      socket.on("data", (asked) => {
+        for (const [, word] of String(asked).matchAll(/\r\n([A-Z]+)/g)) socket.write(answers[word ?? ""] ?? "");
+      });
+    });
+    servers.push(server);
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    const { port } = server.address() as AddressInfo;
+    const login = { target: { kind: "tcp", host: "127.0.0.1", port }, user: "" } as const;
+    const probe = (word: string): Probe<string> => ({
+      ask: { kind: "redis", login, command: [word] },
+      parse: (text) => text,
+    });
+    const take = createTakeReadings({ clock: systemClock, wire });
+    const probes = { odd: probe("INFO"), saved: probe("LASTSAVE"), odder: probe("DBSIZE"), again: probe("LASTSAVE") };
+    const taken = await take(node, "r1", probes, new Map());
+    const told = Object.values(taken).map(({ reading, raw }) =>
+      reading.kind === "failed" ? reading.reason.code : raw,
+    );
+    expect(told).toEqual(["wire/garbled", "7", "wire/garbled", "7"]);
+  });
+});

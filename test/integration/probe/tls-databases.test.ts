@@ -1,0 +1,199 @@
+import { execFileSync, spawn, type ChildProcess } from "node:child_process";
+import { chmodSync, chownSync, copyFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { Answer, Cluster } from "../../../contract/model/inventory";
+import { listProcesses } from "../../../main/discover/processes";
+import type { AnyEngine, Discovered } from "../../../main/engine/engine";
+import { etcd } from "../../../main/engine/etcd";
+import { postgresql } from "../../../main/engine/postgresql";
+import type { Call } from "../../../main/probe/probe";
+import { reasonOf } from "../../../main/probe/run-probes";
+import type { Wire } from "../../../main/probe/wire/wire";
+import type { NodeAccess } from "../../../main/ssh/access";
+import { makeAuthority, type IssuedFiles } from "../../../tools/lab/certificates";
+import { findBinaries } from "../../../tools/lab/embedded/binaries";
+import { freePort } from "../../../tools/lab/free-port";
+import { rootFileSystem } from "../../../tools/lab/hosts/root-filesystem";
+import { whyNoLab } from "../../../tools/lab/why-no-lab";
+import { createPerson, secret, type Person } from "../ssh/person";
+import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
+import { openWire } from "../../support/wire-parts";
+
+const cluster: Cluster = { clusterId: "1", name: "orders", engine: "etcd", nodes: [], members: [], addedAt: 0 };
+/** An account that owns nothing here: PostgreSQL refuses root. */
+const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
+
+describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", () => {
+  let ssh: RealSsh;
+  let node: NodeAccess;
+  let issue: ReturnType<typeof makeAuthority>;
+  let files: IssuedFiles;
+  let wire: Wire;
+  let person: Person;
+  let answer: Answer = secret("right");
+  const started: ChildProcess[] = [];
+
+  beforeAll(async () => {
+    ssh = realSsh();
+    chmodSync(ssh.directory, 0o755);
+    node = ssh.node(ssh.login((await ssh.sshd()).port));
+    await node.ready();
+    issue = makeAuthority(join(ssh.directory, "tls"));
+    files = issue("database");
+    person = createPerson(() => answer);
+    ({ wire } = openWire(join(ssh.directory, "kept"), person, cluster));
+  });
+  afterAll(async () => {
+    wire.close();
+    for (const child of started) {
+      const ended = new Promise((done) => child.once("exit", done));
+      child.kill("SIGQUIT");
+      await ended;
+    }
+    await ssh.close();
+  });
+
+  const call = (asked: Call): Promise<string> => wire.call(node, asked, 10_000);
+  /** The machine may run others' servers beside this one. */
+  const look = async (engine: AnyEngine, name: string, user = ""): Promise<Discovered | undefined> =>
+    engine.discovery?.look(node, {
+      address: "127.0.0.1",
+      addresses: [],
+      given: { user, certFile: "", keyFile: "" },
+      processes: async () =>
+        (await listProcesses(node, [name])).filter(({ pid }) => started.some((one) => one.pid === pid)),
+      call,
+      reasonOf: (error) => reasonOf(error, "node"),
+    });
+  async function until(work: () => Promise<unknown>): Promise<void> {
+    for (let attempt = 0; attempt < 100; attempt += 1) {
+      const isDone = await work().then(
+        () => true,
+        () => false,
+      );
+      if (isDone) return;
+      await pause(100);
+    }
+    throw new Error("it does not come up");
+  }
+
+  it("reads PostgreSQL whose pg_hba.conf has only hostssl, with a password that was asked for once", async () => {
+    const binaries = findBinaries();
+    if (binaries === null) throw new Error("PostgreSQL is missing");
+    const data = join(ssh.directory, "pg", "data");
+    const at = (file: string): string => join(ssh.directory, "pg", file);
+    mkdirSync(at(""));
+    writeFileSync(at("password"), "right");
+    for (const [from, to] of [
+      [files.cert, "server.crt"],
+      [files.key, "server.key"],
+    ] as const) {
+      copyFileSync(from, at(to));
+      chmodSync(at(to), 0o600);
+    }
+    if (nobody.uid !== undefined)
+      for (const path of ["", "password", "server.crt", "server.key"]) chownSync(at(path), nobody.uid, nobody.gid);
+    const initdb = ["-D", data, "-U", "postgres", `--pwfile=${at("password")}`, "--auth=scram-sha-256", "--no-sync"];
+    execFileSync(join(binaries.directory, "initdb"), [...initdb, "--no-locale"], { stdio: "ignore", ...nobody });
+    writeFileSync(join(data, "pg_hba.conf"), "hostssl all all all scram-sha-256\n");
+    const port = await freePort(["127.0.0.1"]);
+    const settings = {
+      ...{ listen_addresses: "127.0.0.1", port, unix_socket_directories: "", dynamic_shared_memory_type: "mmap" },
+      ...{ ssl: "on", ssl_cert_file: at("server.crt"), ssl_key_file: at("server.key") },
+    };
+    const words = Object.entries(settings).flatMap(([name, value]) => ["-c", `${name}=${value}`]);
+    started.push(spawn(join(binaries.directory, "postgres"), ["-D", data, ...words], { stdio: "ignore", ...nobody }));
+    const tls = { serverName: "", caFile: "", certFile: "", keyFile: "" };
+    const login = { target: { kind: "tcp", host: "127.0.0.1", port }, user: "postgres", database: "postgres" } as const;
+    const version = { kind: "postgres", login: { ...login, tls }, statement: "SHOW ssl" } as const;
+    await until(() => call(version));
+    expect(await call(version)).toBe('[{"ssl":"on"}]');
+    expect(person.asked.length).toBe(1);
+    // Each session opens with a try without a password, whose end is noticed late: it takes none along that is kept.
+    for (let look = 0; look < 5; look += 1) {
+      await pause(100);
+      await call(version);
+    }
+    const own = "SELECT count(*) AS own FROM pg_stat_activity WHERE application_name = 'evenkeel'";
+    expect(await call({ ...version, statement: own })).toBe('[{"own":"1"}]');
+    await expect(call({ ...version, login })).rejects.toMatchObject({ kind: "takes-tls" });
+    // Its own discovery finds every server of the machine; this one among them.
+    const found = await postgresql.discovery?.look(node, {
+      address: "127.0.0.1",
+      addresses: [],
+      given: { user: "postgres", certFile: "", keyFile: "" },
+      processes: () => Promise.resolve([]),
+      call: (asked) =>
+        asked.kind === "postgres" && asked.login.target.kind === "tcp" && asked.login.target.port === port
+          ? call(asked)
+          : Promise.reject(new Error("another's")),
+      reasonOf: (error) => reasonOf(error, "node"),
+    });
+    expect(found?.members.map(({ member }) => [member.settings.port, member.settings.tls])).toEqual([[port, true]]);
+    expect(person.asked.length).toBe(1);
+  });
+
+  it.skipIf(whyNoLab() !== null && process.env.CI !== "true")(
+    "reads etcd that wants client certificates and, once its accounts are on, a user and a password",
+    async () => {
+      const program = join(await rootFileSystem(console.log), "usr", "bin", "etcd");
+      const [port, peerPort] = [await freePort(["127.0.0.1"]), await freePort(["127.0.0.1"])];
+      const url = `https://127.0.0.1:${port}`;
+      const words = Object.entries({
+        name: "e1",
+        "data-dir": join(ssh.directory, "etcd"),
+        "listen-client-urls": url,
+        "advertise-client-urls": url,
+        "listen-peer-urls": `http://127.0.0.1:${peerPort}`,
+        "initial-advertise-peer-urls": `http://127.0.0.1:${peerPort}`,
+        "initial-cluster": `e1=http://127.0.0.1:${peerPort}`,
+        "client-cert-auth": "true",
+        "trusted-ca-file": files.ca,
+        "cert-file": files.cert,
+        "key-file": files.key,
+      }).map(([name, value]) => `--${name}=${value}`);
+      started.push(spawn(program, words, { stdio: "ignore" }));
+      await until(async () => {
+        const found = await look(etcd, "etcd");
+        if (found?.problems.length !== 0) throw new Error(JSON.stringify(found?.problems));
+      });
+      const [member] = (await look(etcd, "etcd"))?.members ?? [];
+      expect(member?.member.settings).toMatchObject({ tls: true, certFile: `host:${files.cert}`, name: "e1" });
+
+      const unnamed = issue("unnamed", 400, "/O=console");
+      const login = { service: "etcd", target: { kind: "tcp", host: "127.0.0.1", port } } as const;
+      const ask = (
+        path: string,
+        body: object,
+        account?: { user: string; by: "etcd-token" },
+        { cert: certFile, key: keyFile } = unnamed,
+      ): Promise<string> =>
+        call({
+          kind: "http",
+          login: { ...login, tls: { serverName: "", caFile: "", certFile, keyFile }, ...(account && { account }) },
+          method: "POST",
+          path,
+          body: JSON.stringify(body),
+        });
+      await ask("/v3/auth/user/add", { name: "root", password: "right" });
+      await ask("/v3/auth/user/grant", { user: "root", role: "root" });
+      await ask("/v3/auth/enable", {});
+      const key = { key: Buffer.from("a").toString("base64") };
+      expect(await ask("/v3/kv/range", key)).toMatch(/^HTTP\S+ 4/);
+      const before = person.asked.length;
+      const root = { user: "root", by: "etcd-token" } as const;
+      expect(await ask("/v3/kv/range", key, root)).toMatch(/^HTTP\S+ 200/);
+      expect(await ask("/v3/kv/put", { ...key, value: key.key }, root)).toMatch(/^HTTP\S+ 200/);
+      expect(person.asked.length).toBe(before + 1);
+      await expect(ask("/v3/kv/range", key, { ...root, user: "other" }, files)).rejects.toMatchObject({
+        kind: "client-certificate-refused",
+      });
+      answer = secret("wrong");
+      await expect(ask("/v3/kv/range", key, { ...root, user: "guest" })).rejects.toMatchObject({
+        kind: "login-refused",
+      });
+    },
+  );
+});

@@ -1,0 +1,222 @@
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { Certificate } from "../../../contract/model/certificates";
+import type { Answer, Cluster } from "../../../contract/model/inventory";
+import type { CertificateDesk } from "../../../main/core/credentials/certificates";
+import type { Passwords } from "../../../main/core/credentials/passwords";
+import { certificateRules } from "../../../main/assess/certificates";
+import { systemClock } from "../../../main/clock";
+import { listProcesses } from "../../../main/discover/processes";
+import type { DiscoveryAsk } from "../../../main/engine/engine";
+import { redisCluster } from "../../../main/engine/redis-cluster";
+import type { RedisCall, Tls } from "../../../main/probe/probe";
+import { parseCertificate } from "../../../main/probe/certificates";
+import { gather } from "../../../main/monitor/gather";
+import { createTakeReadings, reasonOf } from "../../../main/probe/run-probes";
+import type { Wire } from "../../../main/probe/wire/wire";
+import type { Access, NodeAccess } from "../../../main/ssh/access";
+import { makeAuthority, type IssuedFiles } from "../../../tools/lab/certificates";
+import { freePort } from "../../../tools/lab/free-port";
+import { startRedis, systemRedis, type RedisProcess } from "../../../tools/lab/redis-process";
+import { createPerson, secret, type Person } from "../ssh/person";
+import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
+import { openWire } from "../../support/wire-parts";
+
+const lacksRedis = systemRedis() === null && process.env.CI !== "true";
+
+describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a real sshd", () => {
+  let ssh: RealSsh;
+  let node: NodeAccess;
+  let issue: (name: string, days?: number) => IssuedFiles;
+  let files: IssuedFiles;
+  let servers: RedisProcess[];
+  let wire: Wire;
+  let desk: CertificateDesk;
+  let passwords: Passwords;
+  let person: Person;
+  let answer: Answer = secret("right");
+
+  beforeAll(async () => {
+    ssh = realSsh();
+    node = ssh.node(ssh.login((await ssh.sshd()).port));
+    await node.ready();
+    issue = makeAuthority(join(ssh.directory, "tls"));
+    files = issue("redis");
+    const words = ["--cluster-enabled", "yes", "--requirepass", "right"];
+    servers = [];
+    for (const name of ["a", "b", "c"]) {
+      const port = await freePort(["127.0.0.1"]);
+      const place = ["--cluster-port", String(await freePort(["127.0.0.1"])), "--tls-cluster", "yes"];
+      servers.push(await startRedis(join(ssh.directory, name), port, [...words, ...place], files));
+    }
+    mkdirSync(join(ssh.directory, "kept"));
+    open();
+  });
+  afterAll(async () => {
+    wire.close();
+    await Promise.all(servers.map((one) => one.stop()));
+    await ssh.close();
+    rmSync(ssh.directory, { recursive: true, force: true });
+  });
+
+  function open(): void {
+    person = createPerson(() => answer);
+    ({ desk, passwords, wire } = openWire(join(ssh.directory, "kept"), person, cluster));
+  }
+  const cluster: Cluster = {
+    clusterId: "1",
+    name: "orders",
+    engine: "redis-cluster",
+    nodes: [],
+    members: [],
+    addedAt: 0,
+  };
+  const own = (): Tls => ({ serverName: "", caFile: "", certFile: `host:${files.cert}`, keyFile: `host:${files.key}` });
+  const call = ({ port }: { readonly port: number }, tls: Tls | null = own(), user = ""): RedisCall => ({
+    kind: "redis",
+    login: { target: { kind: "tcp", host: "127.0.0.1", port }, user, tls },
+    command: ["CLUSTER", "MYID"],
+  });
+  const failedLogins = (): number =>
+    servers
+      .flatMap((one) => [...one.cli("--no-auth-warning", "-a", "right", "ACL", "LOG").matchAll(/^count\n(\d+)$/gm)])
+      .reduce((sum, [, count]) => sum + Number(count), 0);
+  const first = (): RedisProcess => servers[0] as RedisProcess;
+
+  it("says that TLS is wanted, and then that a client certificate is", async () => {
+    await expect(wire.call(node, call(first(), null), 5_000)).rejects.toMatchObject({ kind: "takes-tls" });
+    const bare = { serverName: "", caFile: "", certFile: "", keyFile: "" };
+    await expect(wire.call(node, call(first(), bare), 5_000)).rejects.toMatchObject({
+      kind: "client-certificate-missing",
+    });
+    const other = makeAuthority(join(ssh.directory, "other"))("stranger");
+    const strange = { ...bare, certFile: other.cert, keyFile: other.key };
+    await expect(wire.call(node, call(first(), strange), 5_000)).rejects.toMatchObject({
+      kind: "client-certificate-refused",
+      facts: { problem: "wire/alert.unknown-authority" },
+    });
+    const none = { ...bare, certFile: "host:/nowhere/client.crt" };
+    await expect(wire.call(node, call(first(), none), 5_000)).rejects.toMatchObject({ kind: "certificate-unreadable" });
+  });
+
+  it("tells a missing client certificate from a handshake without a common cipher, also with TLS 1.2", async () => {
+    const port = await freePort(["127.0.0.1"]);
+    const old = await startRedis(join(ssh.directory, "old"), port, ["--tls-protocols", "TLSv1.2"], files);
+    try {
+      const bare = { serverName: "", caFile: "", certFile: "", keyFile: "" };
+      await expect(wire.call(node, call(old, bare), 5_000)).rejects.toMatchObject({
+        kind: "client-certificate-missing",
+      });
+      expect(JSON.parse(await wire.call(node, { ...call(old), command: ["PING"] }, 5_000))).toBe("PONG");
+      old.cli("CONFIG", "SET", "tls-ciphers", "ECDHE-RSA-AES256-GCM-SHA384");
+      await expect(wire.call(node, call(old, { ...bare }), 5_000)).rejects.toMatchObject({
+        kind: "tls-refused",
+        facts: { problem: "wire/alert.cipher" },
+      });
+    } finally {
+      await old.stop();
+    }
+  });
+
+  it("notices that a word of four letters waits at a port that takes TLS only", async () => {
+    const target = { kind: "tcp", host: "127.0.0.1", port: first().port } as const;
+    const word = { kind: "words", service: "ZooKeeper", target, word: "srvr" } as const;
+    await expect(wire.call(node, word, 5_000)).rejects.toMatchObject({ kind: "takes-tls" });
+  });
+
+  it("tries a wrong password on one server alone, and asks once for all three", async () => {
+    answer = secret("wrong");
+    const before = failedLogins();
+    const all = (): Promise<readonly PromiseSettledResult<string>[]> =>
+      Promise.allSettled(servers.map((one) => wire.call(node, call(one), 10_000)));
+    expect((await all()).map(({ status }) => status)).toEqual(["rejected", "rejected", "rejected"]);
+    // Two wrong ones stop it everywhere.
+    expect([person.asked.length, failedLogins() - before]).toEqual([2, 2]);
+    await all();
+    expect([person.asked.length, failedLogins() - before]).toEqual([2, 2]);
+    answer = secret("right");
+    passwords.askAgain();
+    expect((await all()).map(({ status }) => status)).toEqual(["fulfilled", "fulfilled", "fulfilled"]);
+    expect([person.asked.length, failedLogins() - before]).toEqual([3, 2]);
+  });
+
+  it("is found out by discovery, with the certificate that the server's own file names", async () => {
+    const ask: DiscoveryAsk = {
+      address: "127.0.0.1",
+      addresses: [],
+      given: { user: "", certFile: files.cert, keyFile: files.key },
+      // The machine may run others' servers beside these.
+      processes: async () =>
+        (await listProcesses(node, ["redis-server"])).filter(({ pid }) => servers.some((one) => one.pid === pid)),
+      call: (asked) => wire.call(node, asked, 10_000),
+      reasonOf: (error) => reasonOf(error, "node"),
+    };
+    const found = await redisCluster.discovery?.look(node, ask);
+    // These servers were started by hand with flags only, so they are monitored but could not be started again.
+    expect(found?.problems.map(({ code }) => code)).toEqual(servers.map(() => "redis-replication/launch.no-file"));
+    expect(found?.members.map(({ member }) => [member.settings.port, member.settings.tls])).toEqual(
+      servers.map(({ port }) => [port, true]).sort(([one], [other]) => Number(one) - Number(other)),
+    );
+    const unasked = await redisCluster.discovery?.look(node, {
+      ...ask,
+      given: { user: "", certFile: "", keyFile: "" },
+    });
+    expect(unasked?.problems.map(({ code }) => code)).toEqual(servers.map(() => "wire/client-certificate-missing"));
+    for (const [at, { port }] of servers.entries())
+      writeFileSync(
+        join(ssh.directory, ["a", "b", "c"][at] ?? "", "redis.conf"),
+        `port 0\ntls-port ${port}\ntls-cert-file "${files.cert}"\ntls-key-file ${files.key}\n`,
+      );
+    const ownFiles = await redisCluster.discovery?.look(node, {
+      ...ask,
+      given: { user: "", certFile: "", keyFile: "" },
+    });
+    expect(ownFiles?.members.map(({ member }) => member.settings.certFile)).toEqual(
+      servers.map(() => `host:${files.cert}`),
+    );
+  });
+
+  it("refuses another certificate than the known one until a person accepts it, also after a new start", async () => {
+    const { port } = first();
+    await first().stop();
+    const renewed = issue("renewed", 20);
+    servers[0] = await startRedis(join(ssh.directory, "a2"), port, ["--requirepass", "right"], renewed);
+    wire.close();
+    open();
+    const asked = wire.call(node, call(first()), 5_000);
+    await expect(asked).rejects.toMatchObject({ kind: "certificate-changed", facts: { subject: "CN=renewed" } });
+    const present = async (): Promise<Certificate> =>
+      parseCertificate(await wire.call(node, { kind: "certificate", of: call(first()) }, 5_000));
+    const place = { node: "node", service: "Redis", target: `127.0.0.1:${port}` };
+    const services = [{ ...place, member: "a", present }];
+    const [seen] = await desk.read(services, reasonOf);
+    expect([seen?.known?.subject, seen?.presented?.subject]).toEqual(["CN=redis", "CN=renewed"]);
+    const accepted = [
+      { ...place, oldFingerprint: seen?.known?.fingerprint ?? "", newFingerprint: seen?.presented?.fingerprint ?? "" },
+    ];
+    const accept = (typed: string, reason = "renewed"): Promise<void> =>
+      desk.accept(cluster, services, { typed, reason, accepted });
+    await expect(accept("order")).rejects.toMatchObject({ sentence: { code: "request/certificate-name" } });
+    await accept("orders");
+    await expect(accept("orders")).rejects.toMatchObject({ sentence: { code: "request/certificate-moved" } });
+    expect(JSON.parse(await wire.call(node, { ...call(first()), command: ["PING"] }, 5_000))).toBe("PONG");
+  });
+
+  it("names the date when a certificate ends, before it and after it", async () => {
+    const { port } = first();
+    const settings = { port, tls: true, certFile: files.cert, keyFile: files.key, nodeId: "a" };
+    const dayMs = 86_400_000;
+    const after = async (days: number): Promise<readonly (readonly [string, string | undefined])[]> =>
+      redisCluster.open(async (engine) => {
+        const clock = { ...systemClock, nowMs: () => Date.now() + days * dayMs };
+        const parts = { access: { node: () => node } as unknown as Access, take: createTakeReadings({ clock, wire }) };
+        const { members } = await gather(parts, engine, [{ member: "a", node: "node", settings }], null);
+        return certificateRules.flatMap((rule) => rule.find(members).map(({ level }) => [rule.code, level] as const));
+      });
+    expect(await after(0)).toEqual([]);
+    expect(await after(16)).toEqual([["assess/CertificateEnds", "watch"]]);
+    expect(await after(19)).toEqual([["assess/CertificateEnds", "degraded"]]);
+    expect(await after(21)).toEqual([["assess/CertificateEnded", undefined]]);
+  });
+});

@@ -1,0 +1,38 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { systemClock } from "../../../main/clock";
+import { watchSilence } from "../../../main/ssh/built-in/keepalive";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+/** For how many seconds a link that answered after these gaps may then be silent. */
+function patienceAfter(gapsSeconds: readonly number[], intervalMs = 5_000): number {
+  const giveUp = vi.fn<() => void>();
+  const { heard, end } = watchSilence(intervalMs, systemClock, giveUp);
+  for (const gap of gapsSeconds) {
+    vi.advanceTimersByTime(gap * 1_000);
+    heard();
+  }
+  let seconds = 0;
+  for (; giveUp.mock.calls.length === 0 && seconds < 600; seconds += 1) vi.advanceTimersByTime(1_000);
+  end();
+  return seconds;
+}
+
+const times = (count: number, ...gaps: readonly number[]): readonly number[] =>
+  Array.from({ length: count }, () => gaps).flat();
+
+it("gives a steady link up after twenty seconds, however busy it was", () => {
+  expect([[], times(50, 5), times(5_000, 0.01), [16]].map((gaps) => patienceAfter(gaps))).toEqual([20, 20, 20, 20]);
+});
+
+it("waits longer for a link that often stalls, until it is steady again", () => {
+  const stalling = times(7, 5, 5, 16);
+  expect(patienceAfter(stalling)).toBe(35);
+  expect(patienceAfter([...stalling, ...times(200, 1)])).toBe(20);
+});
+
+it("leaves a question fifteen seconds for its answer, however seldom it is asked", () => {
+  for (let seconds = 5; seconds <= 30; seconds += 1)
+    expect(patienceAfter([], seconds * 1_000)).toBeGreaterThanOrEqual(seconds + 15);
+});

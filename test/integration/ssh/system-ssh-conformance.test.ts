@@ -1,0 +1,60 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { systemSshd } from "../../../tools/lab/sshd";
+import { conformanceCases, leftBehind } from "./transport.conformance";
+import { hostLines, kindOf, makeWorld, type Reached, type Transport, type World } from "./transport-world";
+
+const transports: readonly Transport[] = ["built-in", "system"];
+
+describe.skipIf(systemSshd() === null && process.env.CI !== "true")("both transports", () => {
+  let world: World;
+  const shared = new Map<Transport, Reached>();
+
+  beforeAll(async () => {
+    world = await makeWorld();
+    for (const transport of transports) {
+      const reached = world.reach(transport, hostLines(world, "plain"));
+      await reached.node.ready();
+      shared.set(transport, reached);
+    }
+  }, 60_000);
+
+  afterAll(async () => {
+    await world.close();
+  });
+
+  for (const { title, run, expected } of conformanceCases)
+    it(title, { timeout: 60_000 }, async () => {
+      // One after the other where they could disturb each other on the two servers that count sessions; the long waits together.
+      const table: Record<string, unknown> = {};
+      const one = async (transport: Transport): Promise<void> => {
+        const reached = shared.get(transport);
+        if (reached !== undefined) table[transport] = await run(world, transport, reached);
+      };
+      if (/silent/.test(title)) await Promise.all(transports.map(one));
+      else for (const transport of transports) await one(transport);
+      expect(table).toEqual({ "built-in": expected, system: expected });
+    });
+
+  it("the built-in one passes over a key file that is a pipe or a device, and logs in by the next key", async () => {
+    const pipe = join(world.scratch(), "pipe");
+    execFileSync("mkfifo", [pipe]);
+    for (const file of [pipe, "/dev/zero"]) {
+      const keys = [`IdentityFile ${file}`, `IdentityFile ${world.key("id")}`];
+      expect(await kindOf(world.reach("built-in", hostLines(world, "plain", keys)).node.ready())).toBe("no error");
+      const alone = world.reach("built-in", hostLines(world, "plain"), { login: { identityFile: file } });
+      await expect(alone.node.ready()).rejects.toMatchObject({
+        kind: "key-unreadable",
+        facts: { file, problem: "files/no-plain-file" },
+      });
+    }
+  });
+
+  it("are held to at least sixty cases, and the system's leaves nothing behind", async () => {
+    expect(conformanceCases.length).toBeGreaterThanOrEqual(60);
+    await Promise.all([...shared.values()].map(({ access }) => access.close()));
+    await world.closeAll();
+    expect(leftBehind(world)).toEqual([]);
+  });
+});

@@ -1,0 +1,37 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { afterEach, expect, it } from "vitest";
+import { writeEngine } from "../../../tools/new-engine/write-engine";
+
+const here = resolve(import.meta.dirname, "../../..");
+const root = mkdtempSync(join(tmpdir(), "evenkeel-new-engine-"));
+afterEach(() => rmSync(root, { recursive: true, force: true }));
+
+function run(program: string, ...words: readonly string[]): string {
+  const { status, stdout, stderr } = spawnSync(join(here, "node_modules/.bin", program), words, {
+    cwd: root,
+    encoding: "utf8",
+    // This run's page of what is shown is none of its business.
+    env: { ...process.env, EVENKEEL_KEEP_SHOWN: "" },
+  });
+  return status === 0 ? "" : `${stdout}${stderr}`;
+}
+
+it("writes an engine whose types, style, imports and words are right", { timeout: 300_000 }, () => {
+  for (const part of ["contract", "main", "preload", "renderer", "test", "tools"])
+    cpSync(join(here, part), join(root, part), { recursive: true, filter: (path) => !path.endsWith("/recordings") });
+  for (const file of ["package.json", "tsconfig.json", "vitest.config.ts", ".oxlintrc.json", ".oxfmtrc.json"])
+    cpSync(join(here, file), join(root, file));
+  symlinkSync(join(here, "node_modules"), join(root, "node_modules"));
+  const written = writeEngine(root, "sample-store");
+  const sources = written.filter((file) => file.endsWith(".ts"));
+  const include = [...sources, "main/**/*.d.ts", "test/**/*.d.ts"];
+  writeFileSync(join(root, "own.json"), JSON.stringify({ extends: "./tsconfig.json", include }));
+  expect(run("tsc", "-p", "own.json")).toBe("");
+  expect(run("oxfmt", ...written)).toBe("");
+  expect(run("oxlint", ...sources)).toBe("");
+  expect(run("vitest", "run", "--project", "pure", "test/unit/architecture.test.ts", "test/unit/catalogue.test.ts")).toBe("");
+  expect(() => writeEngine(root, "sample-store")).toThrow("already");
+});

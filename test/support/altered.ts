@@ -1,0 +1,48 @@
+import type { Assessment } from "../../contract/model/assessment";
+import { sentence, type Code } from "../../contract/i18n/message";
+import { engines } from "../../main/engine/registry";
+import type { Reading } from "../../main/probe/probe";
+import { replay, type Alter } from "../../tools/record/case";
+import { assessCase, assessMembers } from "../../tools/record/judged";
+
+/** What is said of a recording of that engine whose answers are changed. */
+export function assessAltered(engineId: string, name: string, alter: Alter): Assessment {
+  const engine = engines.find(({ id }) => id === engineId);
+  if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
+  return engine.open((opened) => assessCase(opened, name, alter));
+}
+
+/** The same where one member refuses whatever its service is asked over a wire of its own; its host goes on to answer. */
+export function assessRefusing(
+  engineId: string,
+  name: string,
+  member: string,
+  code: Code,
+  problem: string,
+): Assessment {
+  const engine = engines.find(({ id }) => id === engineId);
+  if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
+  return engine.open((opened) => {
+    const members = replay(opened, name).map((one) => {
+      if (one.site.member !== member) return one;
+      const reason = sentence(code, { service: opened.id, node: one.site.node, problem });
+      const probes = opened.probes(one.site);
+      const readings = Object.entries(one.readings).map(([probe, reading]: [string, Reading<unknown>]) => {
+        const isWire = ["postgres", "redis"].includes(probes[probe]?.ask.kind ?? "");
+        return [probe, isWire ? { kind: "failed", reason, evidence: reading.evidence } : reading] as const;
+      });
+      return { ...one, readings: Object.fromEntries(readings) as typeof one.readings };
+    });
+    return assessMembers(opened, name, members);
+  });
+}
+
+/** `action target` of all that could be planned now. */
+export const offered = ({ recoveries }: Assessment): readonly string[] =>
+  recoveries.flatMap(({ action, objections, targets }) =>
+    objections.length > 0
+      ? []
+      : targets.filter((one) => one.objections.length === 0).map(({ target }) => `${action} ${target}`),
+  );
+
+export const codesOf = ({ findings }: Assessment): readonly string[] => findings.map(({ code }) => code);

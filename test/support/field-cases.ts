@@ -1,0 +1,111 @@
+import type { Assessment } from "../../contract/model/assessment";
+import { say } from "../../contract/i18n/format-message";
+import { sentence } from "../../contract/i18n/message";
+import { catalogues } from "../../main/core/catalogue";
+import type { AnyEngine } from "../../main/engine/engine";
+import { readingOf } from "../../main/probe/run-probes";
+import { replay, type Alter } from "../../tools/record/case";
+import { assessMembers } from "../../tools/record/judged";
+
+/** Parsed JSON, or the readings of an engine whose types the test does not know. */
+export type Parsed = ReturnType<typeof JSON.parse>;
+
+/** A recorded cluster whose members, settings and readings can be changed to an installation that the lab does not have. */
+export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) => raw) {
+  return engine.open((opened: Parsed) => {
+    let members: Parsed[] = [
+      ...replay(opened, name, (raw, ...rest) => (raw.trim() === "" ? raw : alter(raw, ...rest))),
+    ];
+    const change = (who: RegExp, edit: (member: Parsed) => object) => {
+      members = members.map((one) => (who.test(one.site.member) ? { ...one, ...edit(one) } : one));
+      return api;
+    };
+    const describe = (one: Parsed, probe: string) => ({
+      ...Object.values<Parsed>(one.readings)[0].evidence,
+      id: `${one.site.member}/${probe}`,
+    });
+    const api = {
+      keep: (who: RegExp) => {
+        members = members.filter(({ site }) => who.test(site.member));
+        return api;
+      },
+      set: (who: RegExp, settings: object) =>
+        change(who, ({ site }) => ({ site: { ...site, settings: { ...site.settings, ...settings } } })),
+      /** Drops the readings that the member's present settings do not ask for. */
+      forget: (who: RegExp) =>
+        change(who, ({ site, readings }) => ({
+          readings: Object.fromEntries(Object.entries(readings).filter(([probe]) => probe in opened.probes(site))),
+        })),
+      answer: (who: RegExp, probe: string, raw: string) =>
+        change(who, (one) => ({
+          readings: {
+            ...one.readings,
+            [probe]: readingOf(opened.probes(one.site)[probe], raw, () => describe(one, probe)),
+          },
+        })),
+      fail: (who: RegExp, probes: readonly string[], code: Parsed, facts = {}) =>
+        change(who, (one) => {
+          const failed = Object.fromEntries(
+            probes.map((probe) => [
+              probe,
+              { kind: "failed", reason: sentence(code, facts), evidence: describe(one, probe) },
+            ]),
+          );
+          return { readings: { ...one.readings, ...failed }, previous: one.previous && { ...one.previous, ...failed } };
+        }),
+      /** The member's process is gone and its ports refuse connections. */
+      kill: (who: RegExp) => {
+        for (const { site } of members.filter((one) => who.test(one.site.member))) {
+          const own = new RegExp(`^${site.member}$`);
+          const calls = Object.entries<Parsed>(opened.probes(site)).filter(
+            ([, { ask }]) =>
+              !["read", "run"].includes(ask.kind) && (ask.service !== "ZooKeeper" || engine.id === "zookeeper"),
+          );
+          api.fail(
+            own,
+            calls.map(([probe]) => probe),
+            "ssh/dial-refused",
+            { problem: "Connection refused" },
+          );
+          if ("liveness" in opened.probes(site))
+            api.answer(own, "liveness", engine.id.startsWith("redis") ? "absent\n" : "uptime 100.00 100.00\n");
+        }
+        return api;
+      },
+      /** Runs `use` and then undoes its changes, which is cheaper than parsing the recording again. */
+      attempt: <T>(use: () => T): T => {
+        const before = members;
+        try {
+          return use();
+        } finally {
+          members = before;
+        }
+      },
+      names: (): string[] => members.map(({ site }) => site.member),
+      assess: (): Assessment => assessMembers(opened, name, members),
+      plan: (action: string, target: string) =>
+        opened.recoveries.find((one: Parsed) => one.action === action).plan(opened.snapshot(members), target),
+    };
+    return api;
+  });
+}
+
+export const listLevels = ({ findings }: Assessment): string[] => findings.map(({ level, code }) => `${level} ${code}`);
+
+/** Everything that the findings say to the operator, in English. */
+export const readAdvice = ({ findings }: Assessment): string =>
+  findings
+    .flatMap(({ code, facts }) =>
+      ["", ".meaning", ".remedy"].map((part) => say(catalogues.en, "en", { code: code + part, facts })),
+    )
+    .join("\n");
+
+export const listObjections = ({ recoveries }: Assessment, action: string, target: string): string[] => {
+  const offer = recoveries.find((one) => one.action === action)!;
+  return [...offer.objections, ...(offer.targets.find((one) => one.target === target)?.objections ?? [])].map(
+    ({ code }) => code,
+  );
+};
+
+export const explainLogLine = (engine: AnyEngine, line: string): string | undefined =>
+  engine.open(({ logs }) => logs?.patterns.find(({ pattern }) => pattern.test(line))?.code);

@@ -1,0 +1,49 @@
+import { join } from "node:path";
+import { z } from "zod";
+import { certificateRecordSchema, knownCertificateSchema, type KnownCertificate } from "../../contract/model/certificates";
+import type { Cluster } from "../../contract/model/inventory";
+import { systemClock } from "../../main/clock";
+import { createCertificateDesk, type CertificateDesk } from "../../main/core/credentials/certificates";
+import { createPasswords, type Passwords } from "../../main/core/credentials/passwords";
+import type { PasswordSource, ServiceLogin } from "../../main/probe/wire/service-login";
+import type { KnownCertificates } from "../../main/probe/wire/tls";
+import { createWire, type Wire } from "../../main/probe/wire/wire";
+import type { Prompter } from "../../main/ssh/prompter";
+import { openAuditLog } from "../../main/store/audit-log";
+import { openDocument } from "../../main/store/durable-file";
+
+/** Passwords from a list, by user; `told` hears whether each was right. */
+export function passwordsOf(
+  secretOf: (login: ServiceLogin) => string | null = () => null,
+  told: (user: string, isRight: boolean | null) => void = () => undefined,
+): PasswordSource {
+  return {
+    take: (_, login) =>
+      Promise.resolve({ secret: secretOf(login), settle: (isRight: boolean | null) => told(login.user, isRight) }),
+  };
+}
+
+/** For services whose certificates are not what is looked at. */
+export const everyCertificate: KnownCertificates = { check: () => null };
+
+/** As the core puts it together for one kept cluster, over files that outlive it. */
+export function openWire(
+  directory: string,
+  prompter: Prompter,
+  cluster: Cluster,
+): { readonly wire: Wire; readonly desk: CertificateDesk; readonly passwords: Passwords } {
+  const desk = createCertificateDesk({
+    clock: systemClock,
+    operator: "me",
+    document: openDocument<KnownCertificate[]>(
+      join(directory, "certificates.json"),
+      z.array(knownCertificateSchema),
+      [],
+      { nowMs: Date.now, noted: () => undefined },
+    ),
+    log: openAuditLog(join(directory, "certificates.log"), certificateRecordSchema),
+    clusterAt: () => cluster,
+  });
+  const passwords = createPasswords(prompter, () => cluster.clusterId);
+  return { desk, passwords, wire: createWire(passwords, desk) };
+}

@@ -1,0 +1,313 @@
+import { createHmac } from "node:crypto";
+import { describe, expect, it } from "vitest";
+import { channelDefaults } from "../../../contract/model/alerts";
+import { say } from "../../../contract/i18n/format-message";
+import { sentence } from "../../../contract/i18n/message";
+import { checkChannel, isLiteralSecret } from "../../../main/alerts/channel-check";
+import { createDispatcher } from "../../../main/alerts/dispatcher";
+import { alertStateSchema, emptyAlertState } from "../../../main/alerts/state";
+import { catalogues } from "../../../main/core/catalogue";
+import { withFinding } from "../store/assessments";
+import { startReceiver } from "./receiver";
+
+const wording = { has: (code) => code in catalogues.en, format: (message) => say(catalogues.en, "en", message) };
+const makeCluster = (name, environment?) => ({ clusterId: name, name, engine: "postgresql", environment });
+
+/** A dispatcher with a clock that the test moves. `restart` keeps only what was stored, as after `kill -9`. */
+function openWorld(given, clusters = [makeCluster("db")]) {
+  const channels = [given].flat().map((channel) => ({ ...channelDefaults, name: "c", kind: "webhook", ...channel }));
+  let stored = JSON.stringify(emptyAlertState);
+  const start = () =>
+    createDispatcher({
+      stored: {
+        read: () => alertStateSchema.parse(JSON.parse(stored)),
+        write: (state) => Promise.resolve(void (stored = JSON.stringify(state))),
+      },
+      readChannels: () => channels,
+      readClusters: () => clusters,
+      readWording: () => wording,
+      nowMs: () => world.nowMs,
+      hostName: "watcher",
+      environment: {},
+      readStored: () => Promise.resolve(null),
+      claimSending: () => true,
+      statusChanged: () => undefined,
+      storeFailed: (error) => expect.unreachable(String(error)),
+    });
+  const world = {
+    nowMs: 1_800_000_000_000,
+    dispatcher: start(),
+    clusters,
+    poll: (level, { cluster = clusters[0], isMuted = false, isQuiet = false, ...assessment } = {}) =>
+      world.dispatcher.notePoll({ cluster, isMuted, isQuiet, assessment: withFinding(world.nowMs, level, assessment) }),
+    pass: async (seconds) => {
+      for (let second = 0; second < seconds; second += 1) {
+        world.nowMs += 1_000;
+        await world.dispatcher.tick();
+      }
+    },
+    restart: async () => {
+      await world.dispatcher.close();
+      world.dispatcher = start();
+    },
+    status: () => world.dispatcher.readStatus(channels[0]),
+    sendTest: () => world.dispatcher.sendTest(channels[0]),
+  };
+  return world;
+}
+
+const listTypes = ({ requests }) => requests.map(({ json }) => json.events.map(({ type }) => type).join("+"));
+
+describe("an alert", () => {
+  it("fires once, and resolves once after two clear polls, across restarts", async () => {
+    const receiver = await startReceiver();
+    const world = openWorld({ url: receiver.url });
+    for (const level of ["critical", "critical", null, "critical", null, null, null]) {
+      world.poll(level);
+      await world.pass(7);
+      await world.restart();
+    }
+    expect(listTypes(receiver)).toEqual(["firing", "resolved"]);
+  });
+
+  it("does not resolve when its hosts stop answering, when it turns into a doubt, or during maintenance", async () => {
+    const receiver = await startReceiver();
+    const world = openWorld({ url: receiver.url });
+    const { nodes, findings } = withFinding(0, "critical");
+    const unreachable = nodes.map((node) => ({ ...node, reachability: { state: "unreachable" } }));
+    world.poll("critical");
+    for (const [level, assessment] of [
+      [null, { nodes: unreachable }],
+      ["unknown", {}],
+      [null, { setAside: findings }],
+    ])
+      for (let poll = 0; poll < 3; poll += 1) world.poll(level, assessment);
+    await world.pass(20);
+    expect(listTypes(receiver)).toEqual(["firing"]);
+  });
+
+  it("waits for confirmation: a second poll if critical, 15 seconds if degraded", async () => {
+    const receiver = await startReceiver();
+    const world = openWorld({ url: receiver.url });
+    const [finding] = withFinding(world.nowMs, "degraded").findings;
+    world.poll("unknown", {
+      findings: [{ ...finding, level: "unknown", mayBeCritical: true, reason: sentence("assess/seen-once.reason") }],
+    });
+    world.poll("degraded");
+    await world.pass(16);
+    expect(receiver.requests).toEqual([]);
+    world.poll("degraded", { findings: [finding] });
+    await world.pass(7);
+    expect(listTypes(receiver)).toEqual(["firing"]);
+  });
+
+  it.each(["isMuted", "isQuiet"])("is held back by %s, and sent afterwards if it still fires", async (hold) => {
+    const receiver = await startReceiver();
+    const world = openWorld({ url: receiver.url });
+    world.poll("critical", { [hold]: true });
+    await world.pass(20);
+    expect(receiver.requests).toEqual([]);
+    world.poll("critical");
+    await world.pass(7);
+    expect(listTypes(receiver)).toEqual(["firing"]);
+  });
+
+  it("is routed by cluster, environment and level", async () => {
+    const receiver = await startReceiver();
+    const routes = {
+      all: {},
+      named: { clusterIds: ["b"] },
+      staging: { environments: ["staging"] },
+      pager: { minLevel: "critical" },
+    };
+    const channels = Object.entries(routes).map(([name, route]) => ({
+      name,
+      url: `${receiver.url}/${name}`,
+      ...route,
+    }));
+    const world = openWorld(channels, [makeCluster("a", "staging"), makeCluster("b")]);
+    world.poll("degraded", { findings: withFinding(0, "degraded").findings });
+    world.poll("critical", { cluster: world.clusters[1] });
+    await world.pass(7);
+    const received = receiver.requests.map(
+      ({ url, json }) => `${url} ${json.events.map(({ cluster }) => cluster).join()}`,
+    );
+    expect(received.sort()).toEqual(["/all a,b", "/named b", "/pager b", "/staging a"]);
+  });
+
+  it("survives a restart and an hour's outage of the receiver, under the same message ID", async () => {
+    let isDown = true;
+    const receiver = await startReceiver(() => [isDown ? 503 : 204, ""]);
+    const world = openWorld({ url: receiver.url });
+    world.poll("critical");
+    await world.pass(1_800);
+    await world.restart();
+    await world.pass(1_800);
+    expect(world.status()).toMatchObject({ queuedCount: 1, failure: { reason: { facts: { status: "503" } } } });
+    expect(receiver.requests.length).toBeLessThan(20);
+    isDown = false;
+    await world.pass(300);
+    expect(world.status()).toMatchObject({ queuedCount: 0, failure: null, dropped: [] });
+    expect(new Set(receiver.requests.map(({ headers }) => headers["webhook-id"])).size).toBe(1);
+  });
+
+  it("that the service rejects is listed as dropped, and does not block the next", async () => {
+    const receiver = await startReceiver(() => [receiver.requests.length === 1 ? 400 : 200, ""]);
+    const world = openWorld({ url: receiver.url });
+    for (const level of ["critical", null, null]) {
+      world.poll(level);
+      await world.pass(7);
+    }
+    expect(listTypes(receiver)).toEqual(["firing", "resolved"]);
+    expect(world.status().dropped).toMatchObject([{ count: 1, reason: { code: "alerts/http-status" } }]);
+  });
+
+  it("of a removed cluster is withdrawn", async () => {
+    const receiver = await startReceiver();
+    const world = openWorld({ url: receiver.url });
+    world.poll("critical");
+    await world.pass(7);
+    world.clusters.pop();
+    await world.pass(8);
+    expect(listTypes(receiver)).toEqual(["firing", "withdrawn"]);
+  });
+});
+
+it("sends a recovery notice at once, and heartbeats at their interval", async () => {
+  const receiver = await startReceiver();
+  const world = openWorld({ url: receiver.url, minLevel: "critical", heartbeatMinutes: 1 });
+  await world.pass(80);
+  world.dispatcher.noteRecovery(world.clusters[0], { code: "x", text: "Failover in 30 s", hasFailed: false });
+  await world.pass(1);
+  expect(listTypes(receiver)).toEqual(["heartbeat", "heartbeat", "recovery"]);
+});
+
+// The expected signatures and replies follow each service's documentation; no hosted service is contacted.
+describe("the services", () => {
+  const hmac = (key, text) => createHmac("sha256", key).update(text).digest("base64");
+  const accepts = { slack: "ok", dingtalk: '{"errcode":0}', wecom: '{"errcode":0}', feishu: '{"code":0}' };
+  const readText = ({ json }) => json.text?.content ?? json.content?.text ?? json.text;
+
+  it("webhook: signs the ID, the timestamp and the body", async () => {
+    const receiver = await startReceiver();
+    await openWorld({ url: receiver.url, key: `whsec_${btoa("raw key")}` }).sendTest();
+    const [{ headers, text }] = receiver.requests;
+    expect(headers["webhook-signature"]).toBe(`v1,${hmac("raw key", `${headers["webhook-id"]}.1800000000.${text}`)}`);
+  });
+
+  it("DingTalk and Feishu: sign in their different ways", async () => {
+    const receiver = await startReceiver(() => [200, '{"errcode":0}']);
+    await openWorld({ kind: "dingtalk", url: `${receiver.url}/send?access_token=t`, key: "k" }).sendTest();
+    await openWorld({ kind: "feishu", url: receiver.url, key: "k" }).sendTest();
+    const query = Object.fromEntries(new URL(receiver.requests[0].url, receiver.url).searchParams);
+    expect(query).toEqual({ access_token: "t", timestamp: "1800000000000", sign: hmac("k", "1800000000000\nk") });
+    expect(receiver.requests[1].json).toMatchObject({ timestamp: "1800000000", sign: hmac("1800000000\nk", "") });
+  });
+
+  it.each([
+    ["dingtalk", '{"errcode":310000}', "failed"],
+    ["dingtalk", '{"errcode":460101}', "rejected"],
+    ["wecom", '{"errcode":93000}', "failed"],
+    ["feishu", '{"code":19021}', "failed"],
+    ["feishu", "<html>Please log in</html>", "failed"],
+    ["slack", "<html>Please log in</html>", "failed"],
+  ])("%s: HTTP 200 with %s is %s", async (kind, body, outcome) => {
+    const receiver = await startReceiver(() => [200, body]);
+    expect(await openWorld({ kind, url: receiver.url }).sendTest()).toMatchObject({ outcome });
+  });
+
+  it("DingTalk: waits out its ten-minute block", async () => {
+    const receiver = await startReceiver(() => [200, '{"errcode":410100}']);
+    const world = openWorld({ kind: "dingtalk", url: receiver.url });
+    world.poll("critical");
+    await world.pass(600);
+    expect(receiver.requests).toHaveLength(1);
+  });
+
+  it.each(Object.keys(accepts))(
+    "%s: a burst is one message within the size limit, with no markup from hosts",
+    async (kind) => {
+      const receiver = await startReceiver(() => [200, accepts[kind]]);
+      const hostile = '集群<at user_id="all"></at><!channel><@all>\n[RESOLVED]';
+      const world = openWorld(
+        { kind, url: receiver.url },
+        Array.from({ length: 300 }, (_, at) => makeCluster(`${hostile}${at}`)),
+      );
+      for (const cluster of world.clusters) world.poll("critical", { cluster });
+      await world.pass(30);
+      expect(receiver.requests).toHaveLength(1);
+      const text = readText(receiver.requests[0]);
+      expect(Buffer.byteLength(text)).toBeLessThanOrEqual(
+        { slack: 4_000, dingtalk: 20_000, wecom: 2_048, feishu: 20_000 }[kind],
+      );
+      expect(text).toMatch(/and \d+ more/);
+      expect(text).not.toMatch(/[<>]|^\[RESOLVED/m);
+    },
+  );
+
+  it("PagerDuty: resolves an incident only when its last alert has", async () => {
+    const receiver = await startReceiver(() => [202, "{}"]);
+    const world = openWorld({ kind: "pagerduty", url: receiver.url, key: "routing" });
+    const [one] = withFinding(0, "critical").findings;
+    for (const findings of [[one, { ...one, code: "postgresql/TwoPrimaries" }], [one], [one], [], []]) {
+      world.poll("critical", { findings });
+      await world.pass(8);
+    }
+    expect(
+      receiver.requests.map(({ url, json }) => [url, json.routing_key, json.event_action, json.dedup_key]),
+    ).toEqual([
+      ["/v2/enqueue", "routing", "trigger", "evenkeel/db/critical"],
+      ["/v2/enqueue", "routing", "resolve", "evenkeel/db/critical"],
+    ]);
+  });
+
+  it("Alertmanager: hears a firing alert again every minute", async () => {
+    const receiver = await startReceiver();
+    const world = openWorld({ kind: "alertmanager", url: receiver.url });
+    world.poll("critical");
+    await world.pass(140);
+    expect(receiver.requests.map(({ url, json }) => `${url} ${json[0].labels.alertname}`)).toEqual(
+      Array(4).fill("/api/v2/alerts NoPrimary"),
+    );
+  });
+
+  it("go through an HTTP proxy, and follow no redirect", async () => {
+    const target = await startReceiver();
+    const proxy = await startReceiver(() => [302, "", { location: target.url }]);
+    const delivery = await openWorld({ url: `${target.url}/hook`, proxy: proxy.url }).sendTest();
+    expect(proxy.requests.map(({ url }) => url)).toEqual([`${target.url}/hook`]);
+    expect([delivery.outcome, target.requests]).toEqual(["failed", []]);
+  });
+
+  it("never quote a secret in a failure", async () => {
+    const receiver = await startReceiver(({ url }) => [403, `bad token in ${url}`]);
+    const delivery = await openWorld({ kind: "slack", url: `${receiver.url}/s3cret` }).sendTest();
+    expect(delivery).toMatchObject({ outcome: "failed", reason: { code: "alerts/http-status" } });
+    expect(JSON.stringify(delivery)).not.toContain("s3cret");
+  });
+});
+
+it.each([
+  [{ kind: "slack" }, "alerts/field-required"],
+  [{ kind: "slack", url: "hooks.example.com/x" }, "alerts/url-invalid"],
+  [{ kind: "email", url: "smtp://me:100%@localhost" }, "alerts/url-not-encoded"],
+  [{ kind: "slack", url: "file:relative" }, "alerts/source-invalid"],
+  [{ kind: "slack", url: "env:URL", to: ["a@example.com"] }, "alerts/field-unused"],
+  [
+    { kind: "email", url: "smtp://localhost", from: "a@example.com", to: ["b@example.com\r\nBcc: c@example.com"] },
+    "alerts/address-invalid",
+  ],
+  [{ kind: "pagerduty", key: "credential:routing-key" }, undefined],
+])("checks the channel %j: %s", (channel, code) => {
+  expect(checkChannel({ ...channelDefaults, name: "c", ...channel })?.code).toBe(code);
+});
+
+it.each([
+  ["slack", "https://hooks.example.com/token", true],
+  ["email", "smtps://user:password@mail.example.com", true],
+  ["email", "smtp://mail.example.com", false],
+  ["alertmanager", "http://127.0.0.1:9093", false],
+  ["slack", "env:URL", false],
+])("treats the %s URL %s as a secret: %s", (kind, url, isSecret) => {
+  expect(isLiteralSecret({ ...channelDefaults, kind, url }, "url")).toBe(isSecret);
+});

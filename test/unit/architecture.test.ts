@@ -1,0 +1,238 @@
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { dirname, join, posix, relative, resolve } from "node:path";
+import { describe, expect, it } from "vitest";
+
+/** Who may import whom. The longest matching prefix decides; `self` is the file's own folder of that prefix. */
+const mayImport: Readonly<Record<string, readonly string[]>> = {
+  "contract/": ["contract/", "intl-messageformat", "zod"],
+  "preload/": ["contract/ipc/channel-names", "electron"],
+  "renderer/": [
+    "contract/",
+    "renderer/",
+    "react",
+    "react-dom/client",
+    "react-error-boundary",
+    "@mantine/core",
+    "@mantine/hooks",
+    "@mantine/spotlight",
+    "@tabler/icons-react",
+    "@tanstack/react-table",
+    "@tanstack/react-virtual",
+    "recharts",
+    "zustand",
+  ],
+  // Reading what somebody else named, or may have written, without waiting for it for ever.
+  "main/files/": ["main/files/", "node:"],
+  "main/ssh/": [
+    "contract/",
+    "main/clock",
+    "main/files/",
+    "main/line",
+    "main/ssh/",
+    "ssh2",
+    "bcrypt-pbkdf",
+    "hash-wasm/dist/argon2.umd.min.js?raw",
+    "node:",
+  ],
+  "main/probe/": [
+    "contract/",
+    "main/clock",
+    "main/files/",
+    "main/probe/",
+    "main/ssh/access",
+    "main/ssh/quote",
+    "main/ssh/ssh-error",
+    "pg",
+    "zod",
+    "node:",
+  ],
+  "main/engine/": [
+    "contract/",
+    "main/probe/probe",
+    "main/probe/parse/",
+    "main/ssh/access",
+    "main/ssh/quote",
+    "main/engine/engine",
+    "main/engine/shared/",
+  ],
+  "main/engine/shared/config-files/": ["main/engine/shared/config-files/", "main/ssh/quote", "dot-properties", "yaml"],
+  "main/engine/shared/hadoop/configuration": ["fast-xml-parser"],
+  // The process-control model also prints the sudoers lines that a login lacks.
+  "main/engine/shared/control/host-access": [
+    "contract/",
+    "main/engine/engine",
+    "main/ssh/access",
+    "main/ssh/quote",
+    "main/ssh/shell/sudo",
+  ],
+  "main/discover/processes": [
+    "contract/",
+    "main/discover/",
+    "main/engine/engine",
+    "main/engine/shared/control/",
+    "main/engine/shared/service-control",
+    "main/probe/parse/",
+    "main/ssh/access",
+  ],
+  "main/engine/registry": ["main/engine/"],
+  "main/alerts/": [
+    "contract/",
+    "main/alerts/",
+    "main/files/",
+    "http-proxy-agent",
+    "https-proxy-agent",
+    "nodemailer",
+    "zod",
+    "node:",
+  ],
+  "main/assess/": ["contract/", "main/assess/", "main/engine/engine", "main/probe/probe"],
+  "main/discover/": [
+    "contract/",
+    "main/discover/",
+    "main/engine/engine",
+    "main/engine/shared/host-addresses",
+    "main/engine/shared/service-control",
+    "main/ssh/access",
+  ],
+  "main/import/": [
+    "contract/",
+    "main/files/",
+    "main/import/",
+    "csv-parse/sync",
+    "iconv-lite",
+    "smol-toml",
+    "yaml",
+    "node:",
+  ],
+  "main/logs/": ["contract/", "main/engine/engine", "main/logs/", "main/ssh/access", "main/ssh/ssh-error"],
+  "main/recovery/": [
+    "contract/",
+    "main/clock",
+    "main/engine/engine",
+    "main/files/",
+    "main/probe/",
+    "main/recovery/",
+    "node:",
+  ],
+  // Sending what changes a cluster: the only files of the runner that know a node.
+  "main/recovery/execute/perform": [
+    "contract/",
+    "main/engine/shared/control/",
+    "main/clock",
+    "main/engine/engine",
+    "main/probe/",
+    "main/recovery/",
+    "main/ssh/access",
+    "main/ssh/ssh-error",
+    "node:",
+  ],
+  "main/recovery/journal/open-journal": ["contract/", "main/clock", "main/recovery/", "main/store/", "node:"],
+  "main/store/": ["contract/", "main/files/", "main/store/", "@photostructure/sqlite", "zod", "node:"],
+  "main/report/": ["contract/", "main/report/", "node:crypto", "node:net"],
+  "main/monitor/": [
+    "contract/",
+    "main/assess/",
+    "main/clock",
+    "main/engine/engine",
+    "main/line",
+    "main/monitor/",
+    "main/probe/",
+    "main/recovery/ports",
+    "main/ssh/access",
+    "main/ssh/ssh-error",
+  ],
+  "main/cli/": ["contract/", "main/", "commander", "zod", "package.json", "node:"],
+  "main/core/": ["contract/", "main/", "zod", "node:"],
+  "main/clock": [],
+  "main/line": [],
+  "main/electron/": [
+    "contract/",
+    "main/cli/commands",
+    "main/core/ipc/port",
+    "main/core/ipc/link",
+    "main/files/format-version",
+    "main/store/newer-data",
+    "main/electron/",
+    "package.json",
+    "electron",
+    "electron-store",
+    "node:",
+  ],
+};
+
+const root = resolve(import.meta.dirname, "../..");
+
+function sources(directory: string): readonly string[] {
+  return readdirSync(directory).flatMap((name) => {
+    const path = join(directory, name);
+    if (statSync(path).isDirectory()) return sources(path);
+    return /\.tsx?$/.test(name) ? [relative(root, path)] : [];
+  });
+}
+
+/** Every import of a source that the table does not allow. */
+function breaches(file: string, text: string): readonly string[] {
+  const prefix = Object.keys(mayImport)
+    .filter((one) => file.startsWith(one))
+    .sort((one, other) => other.length - one.length)[0];
+  if (prefix === undefined) return [`${file}: no rule covers it`];
+  const own = prefix === "main/engine/" ? `main/engine/${file.split("/")[2] ?? ""}/` : null;
+  return [...text.matchAll(/(?:from|import)\s+"([^"]+)"/g)]
+    .map((found) => found[1] ?? "")
+    .map((to) => (to.startsWith(".") ? posix.normalize(posix.join(dirname(file), to)) : to))
+    .filter(
+      (to) =>
+        !(mayImport[prefix] ?? []).some(
+          (allowed) => to === allowed || (/[/:]$/.test(allowed) && to.startsWith(allowed)),
+        ),
+    )
+    .filter((to) => !(own !== null && to.startsWith(own)) && !to.endsWith(".json") && !to.endsWith(".css"))
+    .map((to) => `${file} must not import ${to}`);
+}
+
+/** The project's own files that a file imports, types included. */
+function importedBy(file: string, files: readonly string[]): readonly string[] {
+  return [...readFileSync(join(root, file), "utf8").matchAll(/from\s+"(\.[^"]+)"/g)]
+    .map((found) => posix.normalize(posix.join(dirname(file), found[1] ?? "")))
+    .flatMap((to) => [`${to}.ts`, `${to}.tsx`].filter((path) => files.includes(path)));
+}
+
+/** Files that lead back to themselves: what is left when everything that imports nothing of the rest has been taken away. */
+function circles(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
+  let left = [...imports.keys()];
+  for (;;) {
+    const bound = left.filter((file) => imports.get(file)?.some((to) => left.includes(to)));
+    if (bound.length === left.length) return left;
+    left = bound;
+  }
+}
+
+describe("imports run one way", () => {
+  it("in every file", () => {
+    const found = ["contract", "main", "preload", "renderer"]
+      .flatMap((top) => sources(join(root, top)))
+      .flatMap((file) => breaches(file, readFileSync(join(root, file), "utf8")));
+    expect(found).toEqual([]);
+  });
+
+  it("and in no circle", () => {
+    const files = ["contract", "main", "preload", "renderer"].flatMap((top) => sources(join(root, top)));
+    expect(circles(new Map(files.map((file) => [file, importedBy(file, files)])))).toEqual([]);
+  });
+
+  it("and the table notices what breaks it", () => {
+    expect(breaches("main/engine/linux/health.ts", 'import { x } from "../postgresql/health";')).toHaveLength(1);
+    expect(breaches("main/engine/linux/health.ts", 'import { readFile } from "node:fs";')).toHaveLength(1);
+    expect(breaches("renderer/app.tsx", 'import { x } from "../../main/core/core";')).toHaveLength(1);
+    expect(
+      circles(
+        new Map([
+          ["a", ["b"]],
+          ["b", ["a"]],
+          ["c", []],
+        ]),
+      ),
+    ).toEqual(["a", "b"]);
+    expect(breaches("main/recovery/runner.ts", 'import { Client } from "ssh2";')).toHaveLength(1);
+  });
+});

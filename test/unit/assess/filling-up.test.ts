@@ -1,0 +1,86 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import type { DayMean } from "../../../contract/model/history";
+import { say } from "../../../contract/i18n/format-message";
+import { fillingFigures, fillingOf, fillingRules } from "../../../main/assess/filling-up";
+import type { ShownFigures } from "../../../main/assess/watched-figures";
+
+import { catalogues } from "../../../main/core/catalogue";
+import { etcd } from "../../../main/engine/etcd";
+import { hostEngine } from "../../../main/engine/registry";
+import { replay } from "../../../tools/record/case";
+
+const dayMs = 86_400_000;
+
+/** Eight days, the last one last. */
+const days = (...means: readonly number[]): readonly DayMean[] =>
+  means.map((mean, at) => ({ daysAgo: means.length - 1 - at, mean, coverage: 1 }));
+const steady = (from: number, perDay: number): readonly DayMean[] =>
+  days(...Array.from({ length: 8 }, (_, day) => from + day * perDay));
+
+it("foretells a steady growth to the day, and one odd day does not move it", () => {
+  expect(fillingOf(steady(0.5, 0.04), 0.8)?.inMs).toBeCloseTo(5 * dayMs, -3);
+  const odd = steady(0.5, 0.04).map((one) => (one.daysAgo === 3 ? { ...one, mean: 0.95 } : one));
+  const filling = fillingOf(odd, 0.8);
+  expect((filling?.inMs ?? 0) / dayMs).toBeCloseTo(5, 0);
+});
+
+it("says nothing of a disk that does not grow, grows for years, or is cleaned up each week", () => {
+  expect(fillingOf(steady(0.8, 0), 0.8)).toBeNull();
+  expect(fillingOf(steady(0.8, -0.01), 0.72)).toBeNull();
+  expect(fillingOf(steady(0.2, 0.001), 0.21)).toBeNull();
+  for (let cleaned = 1; cleaned < 7; cleaned += 1) {
+    const week = Array.from({ length: 8 }, (_, day) => 0.6 + ((day + cleaned) % 7) * 0.05);
+    expect(fillingOf(days(...week), week.at(-1) ?? 0), `cleaned on day ${7 - cleaned}`).toBeNull();
+  }
+});
+
+it("says nothing from few days, or from days of which little was read", () => {
+  expect(fillingOf(steady(0.5, 0.04).slice(-3), 0.8)).toBeNull();
+  const seldom = steady(0.5, 0.04).map((one) => (one.daysAgo > 2 ? { ...one, coverage: 0.2 } : one));
+  expect(fillingOf(seldom, 0.8)).toBeNull();
+});
+
+/** What is foretold where the last eight days of some figures led to what they are now in equal steps, so that they are full in five. */
+function foretold(shown: ShownFigures, isGrowing: (who: string) => boolean): readonly (readonly string[])[] {
+  const days = new Map(
+    fillingFigures(shown).flatMap(({ series, who, figure }) => {
+      const ratio = figure.state === "known" ? Number(figure.value) : NaN;
+      const left = 1 - ratio;
+      return isGrowing(who) ? [[series, steady(ratio - (8 * left) / 5, left / 5)] as const] : [];
+    }),
+  );
+  return fillingRules.flatMap(({ code, find }) =>
+    find({ shown, days }).map(({ facts }) => [code, say(catalogues.en, "en", { code, facts: { ...facts } })]),
+  );
+}
+
+it("names the host whose disk fills up, with the range, and leaves out those without a past", () => {
+  const nodes = hostEngine.open((host) => host.members(host.snapshot(replay(host, "healthy"))));
+  const first = nodes[0]?.node ?? "";
+  const told = `The fullest disk of ${first} will be full in about 5 d (5 d to 5 d).`;
+  expect(foretold({ members: [], nodes }, (who) => who === first)).toEqual([["assess/DiskFilling", told]]);
+});
+
+it("names once what fills up on all members alike, such as the quota of etcd", () => {
+  const members = etcd.open((engine) => engine.members(engine.snapshot(replay(engine, "healthy"))));
+  const found = foretold({ members, nodes: [] }, () => true);
+  expect(found).toEqual([
+    ["assess/FillingUp", expect.stringMatching(/^Quota used on \S+ will reach 100% in about 5 d \(5 d to 5 d\)\.$/)],
+  ]);
+});
+
+it("keeps the likely day within its range, whatever the days show", () => {
+  fc.assert(
+    fc.property(
+      fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 9 }),
+      fc.double({ min: 0, max: 1, noNaN: true }),
+      (means, used) => {
+        const filling = fillingOf(days(...means), used);
+        if (filling === null) return;
+        expect(filling.earliestMs).toBeLessThanOrEqual(filling.inMs);
+        expect(filling.inMs).toBeLessThanOrEqual(filling.latestMs);
+      },
+    ),
+  );
+});

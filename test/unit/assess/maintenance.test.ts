@@ -1,0 +1,74 @@
+import { expect, it } from "vitest";
+import type { Assessment } from "../../../contract/model/assessment";
+import { changedSince, type Maintenance } from "../../../contract/model/maintenance";
+import { maintainedAt } from "../../../main/assess/maintenance";
+import { engines } from "../../../main/engine/registry";
+import { whyHeld } from "../../../main/recovery/automatic/policy";
+import { replay } from "../../../tools/record/case";
+import { assessMembers } from "../../../tools/record/judged";
+
+const on = (node: string, untilMs: number): Maintenance => ({
+  node,
+  sinceMs: 0,
+  untilMs,
+  reason: "kernel update",
+  operator: "ops",
+  roles: [{ clusterId: "case", member: node, role: "zookeeper/role.leader" }],
+});
+
+function assessed(engine: string, name: string, work: readonly Maintenance[], nowMs = 1_000): Assessment {
+  const found = engines.find(({ id }) => id === engine);
+  if (found === undefined) throw new Error(`there is no engine ${engine}`);
+  return found.open((one) => assessMembers(one, name, replay(one, name), maintainedAt(work, nowMs)));
+}
+
+const codes = (findings: Assessment["findings"]): readonly string[] => findings.map(({ code }) => code);
+
+it("puts aside what is found of a host that somebody works on, and tells what it means for the others", () => {
+  const seen = assessed("zookeeper", "leader-killed", [on("z3", 2_000)]);
+  expect(codes(seen.setAside)).toEqual(["zookeeper/ServerStopped"]);
+  expect(codes(seen.findings)).toEqual(["zookeeper/FollowersNotSynced", "assess/InMaintenance"]);
+  expect(seen.findings.at(-1)).toMatchObject({
+    level: "watch",
+    facts: { node: "z3", count: 1, reason: "kernel update" },
+  });
+  expect(
+    whyHeld(
+      { kind: "start", finding: seen.findings[0]! },
+      { assessment: seen, fleet: [], runs: [], ready: null, nowMs: 0 },
+    )?.code,
+  ).toBe("recovery/held.maintenance");
+});
+
+it("is over when its time is up, and is no concern of clusters without servers there", () => {
+  expect(codes(assessed("zookeeper", "leader-killed", [on("z3", 2_000)], 2_000).findings)).toContain(
+    "zookeeper/ServerStopped",
+  );
+  expect(codes(assessed("zookeeper", "healthy", [on("z9", 2_000)]).findings)).toEqual([]);
+});
+
+it("never hides that a cluster serves nobody, or a part of it", () => {
+  for (const [engine, name, node] of [
+    ["zookeeper", "quorum-lost", "z1"],
+    ["etcd", "quorum-lost", "e1"],
+    ["postgresql", "primary-killed", "pg-1"],
+    ["hdfs", "quorum-lost", "h2"],
+    ["redis-cluster", "shard-gone", "r1"],
+  ] as const)
+    expect([engine, assessed(engine, name, [on(node, 2_000)]).level]).toEqual([engine, "critical"]);
+});
+
+it("ends with what is not as it was before, and what makes it so", () => {
+  expect(changedSince(on("z3", 0), [assessed("zookeeper", "leader-killed", [])])).toMatchObject([
+    {
+      member: "z3",
+      before: "zookeeper/role.leader",
+      now: "zookeeper/role.stopped",
+      act: { action: "zookeeper/restart-server", target: "z3" },
+    },
+  ]);
+  const [leader] = assessed("zookeeper", "healthy", []).members.filter(
+    ({ role }) => role.state === "known" && role.value === "zookeeper/role.leader",
+  );
+  expect(changedSince(on(leader?.member ?? "", 0), [assessed("zookeeper", "healthy", [])])).toEqual([]);
+});

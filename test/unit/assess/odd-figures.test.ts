@@ -1,0 +1,299 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import type { Assessment } from "../../../contract/model/assessment";
+import { worstFirst } from "../../../contract/logic/findings";
+import type { NamedFigure } from "../../../contract/model/health";
+import type { HourRange } from "../../../contract/model/history";
+import { say } from "../../../contract/i18n/format-message";
+import { assess } from "../../../main/assess/assess";
+import { odditiesOf, oddRules, type Before, type Oddities } from "../../../main/assess/odd-figures";
+import { usualAt } from "../../../main/assess/usual";
+import { watchedFigures, withReadings, type Figures, type LastReadings } from "../../../main/assess/watched-figures";
+import { catalogues } from "../../../main/core/catalogue";
+import { fakeCluster, fakeEngine } from "../../support/fake-service";
+
+const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
+const paceMs = 5_000;
+/** A Monday. */
+const start = Date.UTC(2026, 0, 5);
+
+/** The same numbers each time, 0 to 1 (mulberry32). */
+function randomFrom(seed: number): () => number {
+  let state = seed;
+  return () => {
+    state = (state + 0x6d2b79f5) | 0;
+    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
+    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
+    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
+  };
+}
+
+const nodes = ["r1", "r2", "r3", "r4", "r5", "r6"];
+const latency = "zookeeper/figure.latency";
+const waiting = "zookeeper/figure.waiting";
+type Values = Readonly<Record<string, number | null>>;
+
+/** What six servers show at one moment; the first of them leads, unless another is said to. */
+function shown(atMs: number, valuesOf: (node: string) => Values, leader = "r1"): Figures {
+  const rises: Readonly<Record<string, number>> = { [latency]: 20, [waiting]: 10 };
+  return {
+    nodes: [],
+    evidence: nodes.map((node) => ({
+      id: node,
+      node,
+      ask: "",
+      outcome: "value",
+      takenAt: atMs,
+      tookMs: 1,
+      rawBytes: 1,
+    })),
+    members: nodes.map((node) => ({
+      member: node,
+      node,
+      role: { state: "known", value: node === leader ? "leader" : "follower", unit: "text", evidence: node },
+      figures: Object.entries(valuesOf(node)).map(([name, value]): NamedFigure => ({
+        name,
+        notableRise: rises[name] ?? NaN,
+        figure:
+          value === null
+            ? { state: "missing", reason: { code: "probe/not-told", facts: {} }, evidence: node }
+            : { state: "known", value, unit: name === latency ? "duration" : "count", evidence: node },
+      })),
+    })),
+  };
+}
+
+/**
+ * Readings as a cluster has them: more by day than by night and on weekends, each reading off by a quarter, one in a thousand ten times as
+ * high, and a backup every night that makes everything three times as slow.
+ */
+function seasonal(random: () => number): (atMs: number) => Values {
+  const normal = (): number => Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random());
+  return (atMs) => {
+    const hour = (atMs % dayMs) / hourMs;
+    const isWeekend = Math.floor((atMs - start) / dayMs) % 7 >= 5;
+    const load =
+      (1 - 0.4 * Math.cos((2 * Math.PI * hour) / 24)) * (isWeekend ? 0.6 : 1) * (hour >= 2 && hour < 2.4 ? 3 : 1);
+    const reading = (): number => load * Math.exp(0.25 * normal()) * (random() < 0.001 ? 10 : 1);
+    return { [latency]: 60 * reading(), [waiting]: Math.round(4 * reading()) };
+  };
+}
+
+/** As the store makes them of a series' minutes. */
+function hoursOf(valueAt: (atMs: number) => number, fromMs: number, untilMs: number): readonly HourRange[] {
+  const hours: HourRange[] = [];
+  for (let atMs = fromMs; atMs < untilMs; atMs += hourMs) {
+    const means = Array.from({ length: 60 }, (_, minute) => {
+      const readings = [0, 15_000, 30_000, 45_000].map((ms) => valueAt(atMs + minute * minuteMs + ms));
+      return (readings.reduce((sum, one) => sum + one, 0) - Math.max(...readings)) / (readings.length - 1);
+    });
+    hours.push({ atMs, low: Math.min(...means), high: Math.max(...means) });
+  }
+  return hours;
+}
+
+const judgedFrom = start + 14 * dayMs;
+/** Two weeks before the one that is judged, by series. */
+const past = new Map(
+  nodes.flatMap((node, at) => {
+    const valuesAt = seasonal(randomFrom(100 + at));
+    return [latency, waiting].map(
+      (name) => [`member/${name}/${node}`, hoursOf((atMs) => valuesAt(atMs)[name] ?? 0, start, judgedFrom)] as const,
+    );
+  }),
+);
+
+function usualFrom(atMs: number): Before["usual"] {
+  return new Map([...past].map(([series, hours]) => [series, usualAt(hours, atMs)]));
+}
+
+/** Reads rounds one after the other, and gives what each has to say. */
+function rounds(
+  fromMs: number,
+  count: number,
+  valuesOf: (node: string, atMs: number) => Values,
+  options: { readonly usual?: Before["usual"]; readonly leader?: string; readonly everyMs?: number } = {},
+): readonly Oddities[] {
+  let last: LastReadings = new Map();
+  let usual = options.usual ?? usualFrom(fromMs);
+  return Array.from({ length: count }, (_, round) => {
+    const atMs = fromMs + round * (options.everyMs ?? paceMs);
+    if (options.usual === undefined && atMs % hourMs === 0) usual = usualFrom(atMs);
+    const now = shown(atMs, (node) => valuesOf(node, atMs), options.leader);
+    const oddities = odditiesOf(now, { usual, last }, new Set());
+    last = withReadings(last, now);
+    return oddities;
+  });
+}
+
+/** As the window, the report and the command line are given it. */
+function assessed(now: Figures, before: Before): Assessment {
+  return fakeEngine([]).open((engine) =>
+    assess({
+      cluster: fakeCluster,
+      engine: { ...engine, members: () => now.members },
+      members: [],
+      host: { ...engine, members: () => [] },
+      hosts: [],
+      evidence: now.evidence,
+      past: { ...before, days: new Map() },
+      transports: new Map(),
+      previous: null,
+      cycle: 1,
+      takenAt: 0,
+      tookMs: 0,
+      staleAfter: () => 0,
+    }),
+  );
+}
+
+const titles = (found: Oddities): readonly string[] =>
+  oddRules.flatMap(({ code, find }) =>
+    find(found).map(({ facts }) => say(catalogues.en, "en", { code, facts: { ...facts } })),
+  );
+
+describe("a made week of six servers", () => {
+  const week = new Map(nodes.map((node, at) => [node, seasonal(randomFrom(200 + at))]));
+  const calm = (node: string, atMs: number): Values => week.get(node)?.(atMs) ?? {};
+  const slower = (values: Values, times: number): Values =>
+    Object.fromEntries(Object.entries(values).map(([name, value]) => [name, (value ?? 0) * times]));
+
+  it("is quiet: less than one round in a hundred says anything", () => {
+    const everyMs = 60_000;
+    const all = rounds(judgedFrom, (7 * dayMs) / everyMs, calm, { everyMs });
+    const speaking = all.filter(({ alone, together }) => alone.length + together.length > 0);
+    expect(speaking.length / all.length).toBeLessThan(0.01);
+  });
+
+  it("names the one that became three times as slow within six rounds, and nobody else, unless that is usual then", () => {
+    const hours = [0, 5, 9, 13, 17, 21].flatMap((hour) =>
+      [0, 1, 2, 3, 4, 5, 6].map((day) => day * dayMs + hour * hourMs),
+    );
+    const named = hours.map((afterMs) => {
+      const faultMs = judgedFrom + afterMs + 10 * paceMs;
+      const seen = rounds(judgedFrom + afterMs, 16, (node, atMs) =>
+        slower(calm(node, atMs), node === "r3" && atMs >= faultMs ? 3 : 1),
+      );
+      const who = seen.flatMap(({ alone, together }) => [...alone, ...together].map(({ facts }) => facts["who"]));
+      return [...new Set(who)].join();
+    });
+    expect(named).toEqual(hours.map(() => "r3"));
+  });
+
+  it("says one thing of a slowdown of all, whatever rises with it", () => {
+    const noon = judgedFrom + 12 * hourMs;
+    const usual = usualFrom(noon);
+    let last: LastReadings = new Map();
+    for (let round = 0; round < 40; round += 1) {
+      const atMs = noon + round * paceMs;
+      const now = shown(atMs, (node) => slower(calm(node, atMs), round >= 10 ? 3 : 1));
+      const { level, findings } = assessed(now, { usual, last });
+      const told = worstFirst(findings).map(({ code }) => code);
+      if (round < 10) expect([level, told]).toEqual(["ok", []]);
+      if (round >= 15) expect([level, told]).toEqual(["watch", ["assess/OddTogether"]]);
+      last = withReadings(last, now);
+    }
+  });
+});
+
+describe("what is odd", () => {
+  const usual = (low: number, high: number): Before["usual"] =>
+    new Map(nodes.map((node) => [`member/${latency}/${node}`, { low, high }]));
+  const still =
+    (values: Readonly<Record<string, number | null>>, standard = 12) =>
+    (node: string): Values => ({
+      [latency]: node in values ? (values[node] ?? null) : standard,
+    });
+  const saidAfter = (...given: Parameters<typeof rounds>): readonly string[] => titles(rounds(...given).at(-1)!);
+
+  it("is told with what it is compared with", () => {
+    expect(saidAfter(start, 5, still({ r3: 41, r5: 9 }), { usual: usual(8, 15) })).toEqual([
+      "Latency on r3: 41 ms. Most of its peers have 9 ms to 12 ms, and it had 8 ms to 15 ms at this time of day.",
+    ]);
+    expect(saidAfter(start, 5, still({ r3: 41 }), { usual: new Map() })).toEqual([
+      "Latency on r3: 41 ms. Most of its peers have 12 ms to 12 ms.",
+    ]);
+    expect(saidAfter(start, 5, still({ r1: 41 }), { usual: usual(8, 15) })).toEqual([
+      "Latency on r1: 41 ms. No server of the cluster had more than 15 ms at this time of day.",
+    ]);
+    expect(saidAfter(start, 5, still({}, 41), { usual: usual(8, 15) })).toEqual([
+      "Latency rose on 6 of 6 servers: 41 ms to 41 ms. At this time of day they had 8 ms to 15 ms.",
+    ]);
+  });
+
+  it("is nothing that was always so, is small, or was not read five times", () => {
+    const slowDisk = new Map([...usual(8, 15), [`member/${latency}/r3`, { low: 30, high: 45 }]]);
+    expect(saidAfter(start, 9, still({ r3: 41 }), { usual: slowDisk })).toEqual([]);
+    expect(saidAfter(start, 9, still({ r3: 9 }, 1), { usual: usual(1, 2) })).toEqual([]);
+    expect(saidAfter(start, 4, still({ r3: 41 }), { usual: usual(8, 15) })).toEqual([]);
+    const unread = (node: string, atMs: number): Values => still({ r3: atMs === start + 6 * paceMs ? null : 41 })(node);
+    expect(rounds(start, 12, unread, { usual: usual(8, 15) }).map((one) => titles(one).length)).toEqual([
+      0, 0, 0, 0, 1, 1, 0, 0, 0, 0, 0, 1,
+    ]);
+  });
+
+  it("is no new leader that does what the old one did", () => {
+    const led = new Map([...usual(8, 15), [`member/${latency}/r1`, { low: 60, high: 90 }]]);
+    expect(saidAfter(start, 9, still({ r2: 80 }), { usual: led, leader: "r2" })).toEqual([]);
+  });
+
+  it("is said of no host that has something worse, and of no cluster whose servers do the work of one that is down", () => {
+    const all = shown(start, still({ r3: 41 }));
+    const last: LastReadings = new Map(
+      watchedFigures(all).map(({ series, who }) => [
+        series,
+        [4, 3, 2, 1].map((ago) => ({ takenAt: start - ago * paceMs, value: who === "r3" ? 41 : 12 })),
+      ]),
+    );
+    const before = { usual: usual(8, 15), last };
+    expect(odditiesOf(all, before, new Set()).alone).toHaveLength(1);
+    expect(odditiesOf(all, before, new Set(["r3"])).alone).toEqual([]);
+    const risen = { usual: usual(2, 3), last };
+    const slow = shown(start, still({}, 41));
+    const of = (ailing: readonly string[]): Oddities =>
+      odditiesOf(
+        slow,
+        { ...risen, last: new Map([...last].map(([key, all]) => [key, all.map((one) => ({ ...one, value: 41 }))])) },
+        new Set(ailing),
+      );
+    expect(of([]).together).toHaveLength(1);
+    expect(of(["r6"]).together).toEqual([]);
+  });
+});
+
+describe("weeks of real servers", () => {
+  /** Each mean of five minutes stands for the readings it was made of. */
+  function speaksAt(file: string, notableRise: number): readonly string[] {
+    const [began = "", ...lines] = readFileSync(`test/recordings/weeks/${file}.csv`, "utf8").trim().split("\n");
+    const hours = new Map<number, HourRange>();
+    return lines.flatMap((line) => {
+      const [minute = NaN, value = NaN] = line.split(",").map(Number);
+      const atMs = Date.parse(began) + minute * minuteMs;
+      const hour = Math.floor(atMs / hourMs) * hourMs;
+      const range = usualAt([...hours.values()], atMs);
+      const { low, high } = hours.get(hour) ?? { low: value, high: value };
+      hours.set(hour, { atMs: hour, low: Math.min(low, value), high: Math.max(high, value) });
+      const now = {
+        ...shown(atMs, () => ({})),
+        members: shown(atMs, () => ({ [latency]: value })).members.slice(0, 1),
+      };
+      const members = now.members.map((one) => ({
+        ...one,
+        figures: one.figures.map((figure) => ({ ...figure, notableRise })),
+      }));
+      const last = new Map([
+        [`member/${latency}/r1`, [4, 3, 2, 1].map((ago) => ({ takenAt: atMs - ago * paceMs, value }))],
+      ]);
+      const usual = new Map([[`member/${latency}/r1`, range]]);
+      const { alone } = odditiesOf({ ...now, members }, { usual, last }, new Set());
+      return alone.length === 0 ? [] : [new Date(atMs).toISOString().slice(0, 13)];
+    });
+  }
+
+  it("speaks where people saw a fault coming, and nowhere else", () => {
+    expect(speaksAt("request-latency", 20)).toEqual(["2014-03-18T22"]);
+    expect([...new Set(speaksAt("database-cpu", 30))]).toEqual(["2014-04-13T06"]);
+    expect(speaksAt("server-cpu", 30)[0]).toBe("2014-04-15T00");
+    expect([speaksAt("quiet-database-cpu", 30), speaksAt("quiet-server-cpu", 30)]).toEqual([[], []]);
+  });
+});

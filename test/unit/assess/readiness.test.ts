@@ -1,0 +1,69 @@
+import { expect, it } from "vitest";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { DayMean } from "../../../contract/model/history";
+import type { Level } from "../../../contract/model/health";
+import type { IfGone } from "../../../contract/model/tolerance";
+import { assess } from "../../../main/assess/assess";
+import { readinessRules } from "../../../main/assess/readiness";
+import { fakeCluster, fakeEngine } from "../../support/fake-service";
+
+const ifGone = (...levels: readonly Level[]): readonly IfGone[] =>
+  levels.map((level, at) => ({ member: `r${at + 1}`, level, outcome: { code: "assess/stop.unknown", facts: {} } }));
+const yesterday = (mean: number, coverage = 1): readonly DayMean[] => [
+  { daysAgo: 0, mean: 1, coverage: 0.2 },
+  { daysAgo: 1, mean, coverage },
+];
+const told = (now: readonly IfGone[], before: readonly IfGone[], days: readonly DayMean[]): readonly unknown[] =>
+  readinessRules.flatMap(({ find }) => find({ now, before, days }).map(({ facts }) => facts["members"]));
+
+it("tells whom nobody could replace any more since yesterday, once two looks show it", () => {
+  const [ready, lost] = [ifGone("ok", "ok", "watch"), ifGone("critical", "ok", "critical")];
+  expect(told(lost, lost, yesterday(0.02))).toEqual(["r1, r3"]);
+  expect(told(lost, ready, yesterday(0.02))).toEqual([]);
+  expect(told(ready, lost, yesterday(0.02))).toEqual([]);
+});
+
+it("says nothing of a cluster that was so yesterday, or of which yesterday is not known", () => {
+  const lost = ifGone("critical", "ok");
+  expect(told(lost, lost, yesterday(1))).toEqual([]);
+  expect(told(lost, lost, yesterday(0, 0.3))).toEqual([]);
+  expect(told(lost, lost, [])).toEqual([]);
+});
+
+it("is in the assessment of a cluster that is well otherwise, and not beside something worse", () => {
+  const seen = (finding: Level | null, previous: Assessment | null = null): Assessment =>
+    fakeEngine([]).open((engine) =>
+      assess({
+        cluster: fakeCluster,
+        engine: {
+          ...engine,
+          ifGone: () => ifGone("critical", "ok"),
+          health:
+            finding === "degraded"
+              ? [
+                  {
+                    code: "fake/Slow",
+                    level: finding,
+                    find: () => [{ subject: { kind: "cluster" }, facts: {}, evidence: [] }],
+                  },
+                ]
+              : [],
+        },
+        members: [],
+        host: engine,
+        hosts: [],
+        evidence: [],
+        past: { days: new Map([["no-successor", yesterday(0)]]), usual: new Map(), last: new Map() },
+        transports: new Map(),
+        previous,
+        cycle: 1,
+        takenAt: 0,
+        tookMs: 0,
+        staleAfter: () => 0,
+      }),
+    );
+  const codes = ({ level, findings }: Assessment): readonly unknown[] => [level, ...findings.map(({ code }) => code)];
+  expect(codes(seen(null))).toEqual(["ok"]);
+  expect(codes(seen(null, seen(null)))).toEqual(["watch", "assess/NoSuccessor"]);
+  expect(codes(seen("degraded", seen(null)))).toEqual(["degraded", "fake/Slow"]);
+});

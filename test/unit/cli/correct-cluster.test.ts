@@ -1,0 +1,104 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import type { Cluster } from "../../../contract/model/inventory";
+import { clusterChangeSchema } from "../../../contract/model/settings";
+import { runCommand } from "../../../main/cli/command";
+import { systemClock } from "../../../main/clock";
+import { catalogues } from "../../../main/core/catalogue";
+import { engines } from "../../../main/engine/registry";
+import { openJournal } from "../../../main/recovery/journal/journal";
+import { openAuditLog } from "../../../main/store/audit-log";
+import { world } from "../recovery/world";
+
+let data: string;
+const cluster: Cluster = {
+  clusterId: "1",
+  name: "orders",
+  engine: "etcd",
+  nodes: ["e1", "e2"].map((node) => ({ node, login: { host: node } })),
+  members: ["e1", "e2"].map((node) => ({ member: node, node, settings: { name: node, port: 2379, peerUrl: "" } })),
+  addedAt: 0,
+};
+beforeEach(() => {
+  data = mkdtempSync(join(tmpdir(), "evenkeel-correct-"));
+  writeFileSync(join(data, "inventory.json"), JSON.stringify([cluster, { ...cluster, clusterId: "2", name: "other" }]));
+});
+afterEach(() => rmSync(data, { recursive: true }));
+
+async function evenkeel(...argv: readonly string[]): Promise<readonly [number, readonly string[]]> {
+  const lines: string[] = [];
+  const tell = (line: string): void => void lines.push(line);
+  const parts = { version: "0", standardDirectory: data, out: tell, err: tell };
+  return [await runCommand([...argv, "--data", data, "--ssh-config", join(data, "none")], parts), lines];
+}
+const kept = (): Cluster[] => JSON.parse(readFileSync(join(data, "inventory.json"), "utf8")) as Cluster[];
+const changes = () =>
+  openAuditLog(join(data, "changes.log"), clusterChangeSchema)
+    .records()
+    .map(({ cluster: name, subject, changes: of }) => [name, subject, ...of.map((one) => Object.values(one))]);
+
+it("lists and corrects the settings of one member or all, keeps what was found, and puts every change on record", async () => {
+  const [code, lines] = await evenkeel("settings", "orders", "e1", "peerUrl=http://10.0.0.1:2380", "tls=true");
+  expect([code, lines.filter((line) => /peerUrl|tls/.test(line))]).toEqual([
+    0,
+    ["e1\ttls\ttrue\tfound: false", "e1\tpeerUrl\thttp://10.0.0.1:2380\tfound: none"],
+  ]);
+  expect(lines.some((line) => line.startsWith("e2"))).toBe(false);
+  expect(kept()[0]?.members.map(({ settings }) => settings.tls)).toEqual([true, undefined]);
+  await evenkeel("settings", "orders", "port=2479");
+  expect(kept()[0]?.members.map(({ settings }) => settings.port)).toEqual([2479, 2479]);
+  await evenkeel("settings", "orders", "--as-found", "port", "--as-found", "tls", "--as-found", "peerUrl");
+  expect(kept()[0]?.members).toEqual(cluster.members);
+  expect(changes()[0]).toEqual(["orders", "e1", ["peerUrl", "", "http://10.0.0.1:2380"], ["tls", null, "true"]]);
+  expect(changes().length).toBe(5);
+  expect(kept()[1]?.members).toEqual(cluster.members);
+});
+
+it("refuses what cannot be, says why, and changes nothing", async () => {
+  const before = kept();
+  for (const [word, said] of [
+    ["port=0", "takes a port"],
+    ["port=x", "takes a port"],
+    ["tls=maybe", "true or false"],
+    ["name=", "must not be empty"],
+    ["host=a\nb", "one line of text"],
+    ["colour=red", "There is no setting colour"],
+  ] as const) {
+    const [code, lines] = await evenkeel("settings", "orders", "e1", word);
+    expect([word, code, lines.at(-1)]).toEqual([word, 3, expect.stringContaining(said)]);
+  }
+  expect((await evenkeel("settings", "orders", "e9", "port=1"))[1].at(-1)).toContain("has no member e9");
+  expect(kept()).toEqual(before);
+  expect(changes()).toEqual([]);
+});
+
+it("renames and removes a cluster, and neither while its recovery is open", async () => {
+  expect((await evenkeel("rename", "orders", "other"))[0]).toBe(3);
+  expect(await evenkeel("rename", "orders", "sales")).toEqual([0, ["orders is named sales now."]]);
+  expect((await evenkeel("remove", "sales"))[0]).toBe(0);
+  expect(kept().map(({ name }) => name)).toEqual(["other"]);
+  expect(changes().map(([name]) => name)).toEqual(["orders", "sales"]);
+
+  const here = world([{ name: "a", undo: "by" }]);
+  await here.run();
+  writeFileSync(join(data, "inventory.json"), JSON.stringify([{ ...cluster, clusterId: here.last().clusterId }]));
+  const journal = openJournal(join(data, "journal.log"), systemClock);
+  for (const run of here.journal.lines.filter(({ state }) => state === "running")) journal.write(run);
+  for (const words of [
+    ["settings", "orders", "port=1"],
+    ["rename", "orders", "sales"],
+    ["remove", "orders"],
+  ]) {
+    const [code, lines] = await evenkeel(...words);
+    expect([words[0], code, lines.at(-1)]).toEqual([words[0], 3, expect.stringContaining("an open recovery")]);
+  }
+  journal.close();
+  expect(kept()[0]?.members).toEqual(cluster.members);
+});
+
+it("has a label for every setting of every engine, in both languages", () => {
+  const codes = engines.flatMap(({ id, settings }) => Object.keys(settings).map((name) => `${id}/setting.${name}`));
+  expect(codes.filter((code) => !catalogues.en[code] || !catalogues["zh-CN"][code])).toEqual([]);
+});

@@ -1,0 +1,77 @@
+import { describe, expect, it } from "vitest";
+import { actsFor, choiceFor } from "../../../contract/logic/acts";
+import { worstFirst } from "../../../contract/logic/findings";
+import { engines } from "../../../main/engine/registry";
+import { catalogues } from "../../../main/core/catalogue";
+import { assessCase } from "../../../tools/record/judged";
+
+function actsOf(engine: string, name: string, of = actsFor): readonly string[] {
+  const found = engines.find(({ id }) => id === engine)!;
+  const { findings, recoveries } = found.open((opened) => assessCase(opened, name));
+  return of(worstFirst(findings)[0]!, findings, recoveries).map(
+    ({ action, target, objections }) => `${objections.length === 0 ? "" : "not "}${action.split("/")[1]} ${target}`,
+  );
+}
+
+describe("what helps against a finding", () => {
+  it("stands first where it can be done, the others after it with their reasons", () => {
+    expect(actsOf("postgresql", "primary-killed")).toEqual([
+      "start-primary pg-1",
+      "failover pg-2",
+      "failover-on-attestation pg-2",
+      "not rejoin-as-standby pg-1",
+      "not rewind-to-primary pg-1",
+      "not rebuild-from-primary pg-1",
+      "not point-at-primary pg-2",
+    ]);
+    expect(actsOf("postgresql", "standby-stopped")[0]).toBe("start-standby pg-3");
+    expect(actsOf("redis-cluster", "master-killed")[0]).toBe("forced-failover r5");
+  });
+
+  it("is narrowed to a choice without what may lose data beside a safe way, and without what comes later", () => {
+    expect(actsOf("postgresql", "primary-killed", choiceFor)).toEqual(["start-primary pg-1", "failover pg-2"]);
+    expect(actsOf("redis-cluster", "majority-killed", choiceFor).join()).toMatch(/(?<!not )takeover/);
+  });
+
+  it("concerns the finding's own subject", () => {
+    const assess = (engine: string, name: string) =>
+      engines.find(({ id }) => id === engine)!.open((opened) => assessCase(opened, name));
+    const shards = assess("redis-cluster", "majority-killed");
+    const lost = shards.findings.filter(({ code }) => code === "redis-cluster/ShardWithoutMaster");
+    const targetsOf = (action: string) =>
+      lost.map((one) => actsFor(one, [one], shards.recoveries).find((act) => act.action === action)?.target);
+    expect(targetsOf("redis-cluster/start-node")).toEqual(["r1", "r2"]);
+    expect(targetsOf("redis-cluster/takeover")).toEqual(["r5", "r6"]);
+
+    const slots = assess("postgresql", "slot-left-over");
+    const left = slots.findings.find(({ code }) => code === "postgresql/SlotLeftOver")!;
+    const dropped = (targets: readonly string[]) =>
+      actsFor(
+        left,
+        [left],
+        [
+          {
+            ...slots.recoveries.find(({ action }) => action === "postgresql/drop-slot")!,
+            targets: targets.map((target) => ({ target, objections: [] })),
+          },
+        ],
+      ).map(({ target }) => target);
+    expect(dropped(["other", "left", "left (pg-3)"])).toEqual(["left (pg-3)"]);
+    expect(dropped(["other"])).toEqual([]);
+  });
+
+  it("is nothing where the finding is a doubt", () => {
+    for (const engine of engines)
+      for (const name of ["one-node-silent", "garbled"]) {
+        const { findings, recoveries } = engine.open((opened) => assessCase(opened, name));
+        for (const doubt of findings.filter(({ level }) => level === "unknown"))
+          expect(actsFor(doubt, findings, recoveries)).toEqual([]);
+      }
+  });
+
+  it("has a title with its target and words for what it brings, in both languages", () => {
+    const codes = engines.flatMap(({ recoveries }) => recoveries.flatMap((code) => [`${code}.on`, `${code}.effect`]));
+    for (const catalogue of Object.values(catalogues))
+      expect(codes.filter((code) => catalogue[code] === undefined)).toEqual([]);
+  });
+});

@@ -1,0 +1,50 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { formatUnit, messageFormats } from "../../../contract/i18n/format";
+import { unitSchema } from "../../../contract/model/figure";
+
+it.each([
+  [0, "0 B"],
+  [0.5, "0.5 B"],
+  [1, "1 B"],
+  [1023, "1,023 B"],
+  [1024, "1 KiB"],
+  [1536, "1.5 KiB"],
+  [-2048, "-2 KiB"],
+  [150.4 * 2 ** 30, "150 GiB"],
+  [3 * 2 ** 60, "3,072 PiB"],
+])("says %d bytes as %s", (value, said) => {
+  expect(formatUnit(value, "bytes", "en")).toBe(said);
+  expect(formatUnit(value, "bytes-per-second", "en")).toBe(`${said}/s`);
+});
+
+it.each([
+  [Number.NaN, "count", "not a number", "不是数字"],
+  [Number.POSITIVE_INFINITY, "duration", "∞", "∞"],
+  [Number.NEGATIVE_INFINITY, "bytes", "−∞", "−∞"],
+  [-90_000, "duration", "−1 min 30 s", "−1 分 30 秒"],
+  // A Redis that told 99999999999999999999 as the time of its last save.
+  [1e23, "instant", "no date (1e+23 ms)", "不是日期（1e+23 毫秒）"],
+  [8.64e15, "instant", "+275760-09-13 00:00:00 UTC", "+275760-09-13 00:00:00 UTC"],
+  [1e300, "count", "1E300", "1E300"],
+] as const)("says %d as %s, though no host should tell it", (value, unit, en, zh) => {
+  expect(formatUnit(value, unit, "en")).toBe(en);
+  expect(formatUnit(value, unit, "zh-CN")).toBe(zh);
+});
+
+it("has short words for every number there is", () => {
+  const number = fc.oneof(
+    fc.double(),
+    fc.integer(),
+    fc.constantFrom(0, -0, 8.64e15 + 1, Number.MAX_VALUE, Number.MIN_VALUE),
+  );
+  fc.assert(
+    fc.property(number, fc.constantFrom("en" as const, "zh-CN" as const), (value, language) => {
+      const said = [
+        ...unitSchema.options.map((unit) => formatUnit(value, unit, language)),
+        ...Object.values(messageFormats).map((format) => format(value, language)),
+      ];
+      for (const one of said) expect(one).toMatch(/^.{1,50}$/);
+    }),
+  );
+});

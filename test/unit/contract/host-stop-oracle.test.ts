@@ -1,0 +1,64 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import type { Assessment } from "../../../contract/model/assessment";
+import { ifHostStops } from "../../../contract/logic/host-stop";
+import type { Level } from "../../../contract/model/health";
+import { engines } from "../../../main/engine/registry";
+import { replay } from "../../../tools/record/case";
+import { assessMembers } from "../../../tools/record/judged";
+import { chooseLength } from "../../../tools/setup/property-runs";
+
+/** How many of these members are on other hosts. */
+type Left = (...members: readonly string[]) => number;
+
+const needs = (isEnough: boolean, otherwise: Level = "ok"): Level => (isEnough ? otherwise : "critical");
+
+/** What becomes of each recorded healthy cluster, by counting who is left. */
+const oracles: Readonly<Record<string, (left: Left) => Level>> = {
+  etcd: (left) => needs(left("e1", "e2", "e3") >= 2),
+  zookeeper: (left) => needs(left("z1", "z2", "z3") >= 2),
+  patroni: (left) => needs(left("t1", "t2", "t3") >= 1),
+  postgresql: (left) => (left("pg-1") === 1 ? "ok" : needs(left("pg-2", "pg-3") >= 1, "watch")),
+  "redis-replication": (left) => (left("g1") === 1 ? "ok" : needs(left("g2", "g3") >= 1, "watch")),
+  "redis-sentinel": (left) =>
+    left("s1:6379") === 1 ? "ok" : needs(left("s2:6379", "s3:6379") >= 1, left("s1", "s2", "s3") >= 2 ? "ok" : "watch"),
+  "redis-cluster": (left) =>
+    needs(left("r1", "r2", "r3") >= 2 && left("r1", "r5") * left("r2", "r6") * left("r3", "r4") > 0),
+  kafka: (left) => needs(left("q1", "q2", "q3") >= 2 && left("k1", "k2", "k3") >= 2),
+  cassandra: (left) => needs(left("cs1", "cs2", "cs3") >= 2),
+};
+
+/** Each cluster with its members on the hosts given. */
+const placings = engines
+  .filter(({ id }) => id in oracles)
+  .map((engine) =>
+    engine.open((opened) => {
+      const recorded = replay(opened, "healthy");
+      return (nextHost: () => string): Assessment => {
+        const members = recorded.map((one) => ({ ...one, site: { ...one.site, node: nextHost() } }));
+        return { ...assessMembers(opened, engine.id, members), staleAfterMs: 10_000 };
+      };
+    }),
+  );
+
+it("tells of every host of a generated fleet what counting the servers that are left tells", () => {
+  const hosts = ["a", "b", "c"];
+  fc.assert(
+    fc.property(fc.infiniteStream(fc.constantFrom(...hosts)), (chosen) => {
+      const fleet = placings.map((placed) => placed(() => String(chosen.next().value)));
+      for (const host of hosts) {
+        const counted = fleet
+          .filter(({ members }) => members.some(({ node }) => node === host))
+          .map(({ engine, members }) => [
+            engine,
+            oracles[engine]?.(
+              (...names) => members.filter(({ member, node }) => node !== host && names.includes(member)).length,
+            ),
+          ]);
+        const told = ifHostStops(fleet, host, 1_000).map(({ engine, level }) => [engine, level]);
+        expect(Object.fromEntries(told)).toEqual(Object.fromEntries(counted));
+      }
+    }),
+    { numRuns: chooseLength({ short: 30, long: 150 }), seed: 1 },
+  );
+});

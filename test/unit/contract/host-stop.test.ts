@@ -1,0 +1,95 @@
+import { expect, it } from "vitest";
+import { ifHostStops } from "../../../contract/logic/host-stop";
+import { say } from "../../../contract/i18n/format-message";
+import { catalogues } from "../../../main/core/catalogue";
+import { engines } from "../../../main/engine/registry";
+import { assessCase } from "../../../tools/record/judged";
+
+/** What is told of one host of a recorded cluster that was read a moment ago. */
+function told(engineId: string, name: string, node: string, nowMs = 1_000): readonly string[] {
+  const engine = engines.find(({ id }) => id === engineId);
+  if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
+  const assessment = { ...engine.open((opened) => assessCase(opened, name)), staleAfterMs: 10_000 };
+  return ifHostStops([assessment], node, nowMs).flatMap(({ level, members, first }) => [
+    level,
+    ...members.map((one) => `${one.member}: ${one.level}: ${say(catalogues.en, "en", one.outcome)}`),
+    ...first.map(({ action, target }) => `first ${action} ${target}`),
+  ]);
+}
+
+it("tells what the stop of a host means for all of a cluster's servers there, and what hands their roles over first", () => {
+  expect({
+    etcd: told("etcd", "healthy", "e3"),
+    hdfs: told("hdfs", "healthy", "h1"),
+    kafka: told("kafka", "healthy", "q1"),
+    patroni: told("patroni", "healthy", "t2"),
+    postgresql: told("postgresql", "healthy", "pg-1"),
+    "redis-cluster": told("redis-cluster", "healthy", "r1"),
+    "redis-sentinel": told("redis-sentinel", "healthy", "s1"),
+    zookeeper: told("zookeeper", "healthy", "z3"),
+    "zookeeper, a server that stopped": told("zookeeper", "leader-killed", "z3"),
+    "redis-sentinel, no quorum": told("redis-sentinel", "no-quorum", "s3"),
+  }).toMatchInlineSnapshot(`
+    {
+      "etcd": [
+        "ok",
+        "e3: ok: the others elect a new leader",
+        "first etcd/move-leader e1",
+      ],
+      "hdfs": [
+        "ok",
+        "h1:datanode: ok: at least 7 blocks stay under-replicated until it is back: no DataNode is left to copy to",
+        "h1:journalnode: ok: the others go on",
+        "h1:namenode: ok: h2:namenode takes over by itself",
+        "h1:zkfc: ok: h2:namenode takes over by itself",
+        "first hdfs/failover h2:namenode",
+      ],
+      "kafka": [
+        "ok",
+        "q1: ok: the others elect a new leader",
+      ],
+      "patroni": [
+        "ok",
+        "t2: ok: one of t1, t3 takes over by itself",
+        "first patroni/switchover t1",
+      ],
+      "postgresql": [
+        "watch",
+        "pg-1: watch: writes stop until somebody fails over to pg-2",
+        "first postgresql/switchover pg-2",
+      ],
+      "redis-cluster": [
+        "ok",
+        "r1: ok: r5 takes over by itself",
+      ],
+      "redis-sentinel": [
+        "ok",
+        "s1: ok: the others go on",
+        "s1:6379: ok: one of s2:6379, s3:6379 takes over by itself",
+        "first redis-sentinel/failover s1:6379",
+      ],
+      "redis-sentinel, no quorum": [
+        "watch",
+        "s3:6379: watch: too few sentinels agree to promote anybody: writes stop until somebody fails over to s1:6379",
+        "s3: ok: is stopped already",
+        "first redis-sentinel/failover s3:6379",
+      ],
+      "zookeeper": [
+        "ok",
+        "z3: ok: the others elect a new leader",
+        "first zookeeper/move-leadership z3",
+      ],
+      "zookeeper, a server that stopped": [
+        "ok",
+        "z3: ok: is stopped already",
+      ],
+    }
+  `);
+});
+
+it("foretells nothing from old readings", () => {
+  expect(told("postgresql", "healthy", "pg-1", 60_000)).toEqual([
+    "unknown",
+    "pg-1: unknown: cannot be told: its last reading is too old",
+  ]);
+});

@@ -1,0 +1,159 @@
+import { expect, it } from "vitest";
+import type { Finding } from "../../../contract/model/health";
+import type { Episode } from "../../../contract/model/past";
+import { coursesOf, happeningsOf, takeovers } from "../../../contract/logic/story";
+import { whyTakeover } from "../../../contract/logic/why-takeover";
+
+const minuteMs = 60_000;
+
+function finding(code: Finding["code"], level: Finding["level"], explainedBy: Finding["explainedBy"] = null): Finding {
+  return { code, level, subject: { kind: "cluster" }, facts: {}, evidence: [], firstSeenAt: 0, explainedBy };
+}
+/** From and until in minutes. */
+function found(from: number, until: number, one: Finding): Episode {
+  return { fromMs: from * minuteMs, untilMs: until * minuteMs, end: "over", told: { kind: "finding", finding: one } };
+}
+function role(from: number, member: string, name: string): Episode {
+  const told = { kind: "role", member, role: `postgresql/role.${name}` } as const;
+  return { fromMs: from * minuteMs, untilMs: 100 * minuteMs, end: "lasts", told };
+}
+
+it("takes what goes for a moment and comes back, better or worse, for one course", () => {
+  const disk = "linux/DiskFull";
+  const courses = coursesOf({
+    episodes: [
+      found(0, 10, finding(disk, "watch")),
+      found(10, 12, finding(disk, "critical")),
+      found(12.5, 20, finding(disk, "watch")),
+      found(40, 41, finding(disk, "watch")),
+    ],
+  });
+  expect(
+    courses.map(({ fromMs, untilMs, times, finding: { level } }) => [
+      fromMs / minuteMs,
+      untilMs / minuteMs,
+      times,
+      level,
+    ]),
+  ).toEqual([
+    [0, 20, 2, "critical"],
+    [40, 41, 1, "watch"],
+  ]);
+});
+
+it.each([
+  ["hdfs/role.standby", "hdfs/role.active"],
+  ["kafka/role.combined", "kafka/role.combined-leader"],
+  ["redis-cluster/role.replica", "redis-cluster/role.master"],
+])("knows a takeover by the roles %s and then %s", (before, after) => {
+  const told = (fromMs: number, one: string): Episode => ({
+    fromMs,
+    untilMs: fromMs + 1,
+    end: "over",
+    told: { kind: "role", member: "m", role: one },
+  });
+  expect(takeovers({ episodes: [told(0, before), told(1, after), told(2, before)] })).toEqual([
+    { kind: "leads", fromMs: 1, member: "m", role: after, before: null },
+  ]);
+});
+
+it("tells from whom a member took over and after how long, and nobody where it may have been either of two", () => {
+  const led = (member: string, until: number): Episode => ({
+    ...role(0, member, "primary"),
+    untilMs: until * minuteMs,
+    end: "over",
+  });
+  const next = [role(0, "p2", "standby"), role(8, "p2", "primary")];
+  expect(takeovers({ episodes: [led("p1", 5), ...next] })[0]?.before).toEqual({ member: "p1", gapMs: 3 * minuteMs });
+  expect(takeovers({ episodes: [led("p1", 5), led("p3", 6), ...next] })[0]?.before).toBeNull();
+  const onlyUnread = [led("p1", 5), led("p3", 6), ...next, role(9, "p3", "primary")];
+  expect(takeovers({ episodes: onlyUnread })[0]?.before?.member).toBe("p1");
+  expect(takeovers({ episodes: next })[0]?.before).toBeNull();
+});
+
+it("tells who took over, and neither what follows from something else nor a doubt that went by itself", () => {
+  const happened = happeningsOf(
+    {
+      episodes: [
+        role(0, "p1", "primary"),
+        role(0, "p2", "standby"),
+        found(5, 8, finding("postgresql/NoPrimary", "critical")),
+        found(5, 8, finding("postgresql/StandbyCut", "degraded", "postgresql/NoPrimary")),
+        found(6, 6.5, finding("linux/Unreachable", "unknown")),
+        role(8, "p2", "primary"),
+        role(9, "p1", "standby"),
+      ],
+    },
+    [],
+  );
+  expect(
+    happened.map((one) => (one.kind === "finding" ? one.finding.code : one.kind === "leads" ? one.member : "")),
+  ).toEqual(["postgresql/NoPrimary", "p2"]);
+});
+
+function logged(at: number, member: string, code: string): Episode {
+  const atMs = at * minuteMs;
+  return {
+    fromMs: atMs,
+    untilMs: atMs,
+    end: "over",
+    told: {
+      kind: "log",
+      member,
+      code,
+      level: "watch",
+      atMs,
+      text: "",
+      ...(code.endsWith("link-lost") && { noticesLoss: true }),
+    },
+  };
+}
+
+it("tells of each of two failovers in a row who led, who noticed and what was found", () => {
+  const led = (from: number, until: number, member: string): Episode => ({
+    ...role(from, member, "primary"),
+    untilMs: until * minuteMs,
+    end: "over",
+  });
+  const episodes = [
+    ...[led(0, 5, "p1"), role(0, "p2", "standby"), role(0, "p3", "standby")],
+    ...[
+      logged(4, "p2", "postgresql/log.interrupted"),
+      logged(4.5, "p3", "postgresql/log.link-lost"),
+      logged(4.6, "p2", "postgresql/log.link-lost"),
+    ],
+    ...[found(5, 6, finding("postgresql/NoPrimary", "critical")), led(6, 8, "p2"), role(8, "p3", "primary")],
+  ];
+  const told = takeovers({ episodes }).map((one) => {
+    const { noticed, steps } = whyTakeover(one, { episodes }, []);
+    return [one.before?.member, noticed?.member, steps.map(({ kind }) => kind)];
+  });
+  expect(told).toEqual([
+    ["p1", "p3", ["log", "log", "finding"]],
+    ["p2", undefined, []],
+  ]);
+});
+
+it("takes no link that broke minutes before for the first sign of a failover", () => {
+  const episodes: Episode[] = [
+    { ...role(0, "p1", "primary"), untilMs: 5 * minuteMs, end: "over" },
+    role(0, "p2", "standby"),
+    logged(2, "p3", "postgresql/log.link-lost"),
+    logged(4.9, "p2", "postgresql/log.link-lost"),
+    role(6, "p2", "primary"),
+  ];
+  expect(whyTakeover(takeovers({ episodes })[0]!, { episodes }, []).noticed?.member).toBe("p2");
+});
+
+it("tells a line that is written again and again where it began", () => {
+  const episodes = [1, 2, 9, 40].map((at) => logged(at, `p${at}`, "lost"));
+  expect(happeningsOf({ episodes }, []).map(({ fromMs }) => fromMs / minuteMs)).toEqual([1, 40]);
+});
+
+it("looks for the cause of a failover that nobody watched in all the time in which nobody did", () => {
+  const asleep: Episode = { ...role(0, "p2", "standby"), untilMs: 10 * minuteMs, end: "unwatched" };
+  const episodes = [asleep, logged(180, "p2", "postgresql/log.link-lost"), role(480, "p2", "primary")];
+  const [takeover] = takeovers({ episodes });
+  expect(takeover?.unwatchedFromMs).toBe(10 * minuteMs);
+  expect(whyTakeover(takeover!, { episodes }, []).noticed?.fromMs).toBe(180 * minuteMs);
+});

@@ -1,0 +1,51 @@
+import { describe, expect, it } from "vitest";
+import { topologyOf } from "../../../contract/logic/topology-of";
+import { engines } from "../../../main/engine/registry";
+import { worstOf } from "../../../renderer/components/topology/topology-model";
+import { assessCase } from "../../../tools/record/judged";
+
+/** `a→b` flows, `a✗b` is cut, `a?b` cannot be told; who would take over has a star. */
+function drawn(engine: string, name: string): readonly string[] {
+  const found = engines.find(({ id }) => id === engine)!;
+  const { groups } = topologyOf(found.open((opened) => assessCase(opened, name)));
+  const signs = { flows: "→", cut: "✗", unknown: "?" };
+  return groups.map(({ members, links }) =>
+    [
+      members.map(({ member, isSuccessor }) => `${member}${isSuccessor ? "*" : ""}`).join(","),
+      ...links.map(({ from, to, state }) => `${from}${signs[state]}${to}`),
+    ].join(" "),
+  );
+}
+
+describe("who copies from whom", () => {
+  it.each([
+    ["postgresql", "healthy", ["pg-1,pg-2*,pg-3 pg-1→pg-2 pg-1→pg-3"]],
+    ["postgresql", "primary-killed", ["pg-1,pg-2*,pg-3 pg-1✗pg-2 pg-1✗pg-3"]],
+    ["postgresql", "cascade-upstream-gone", ["p1", "p2,p3 p3✗p2"]],
+    ["postgresql", "two-primaries", ["pg-1", "pg-2", "pg-3"]],
+    ["redis-cluster", "master-killed", ["r1,r5* r1✗r5", "r2,r6* r2→r6", "r3,r4* r3→r4"]],
+    ["patroni", "one-node-silent", ["t1,t2,t3 t1?t2 t1→t3"]],
+    ["kafka", "healthy", ["q1,q2,q3 q1→q2 q1→q3", "k1,k2,k3"]],
+    ["kafka", "quorum-lost", ["q1,q2,q3", "k1,k2,k3"]],
+    ["yarn", "healthy", ["y1:resourcemanager,y2:resourcemanager", "y1:nodemanager,y2:nodemanager,y3:nodemanager"]],
+    ["cassandra", "node-killed", ["cs1,cs2,cs3"]],
+    ["etcd", "quorum-lost", ["e1", "e2", "e3"]],
+  ])("is told of %s, %s", (engine, name, expected) => expect(drawn(engine, name)).toEqual(expected));
+
+  it("leaves out those that are well where not all can be drawn", () => {
+    expect(worstOf([1, 2, 3, 4], 2, (one) => (one === 4 ? "critical" : "ok"))).toEqual([1, 4]);
+  });
+
+  it("has every member once, also those that were not read", () => {
+    for (const engine of engines)
+      for (const name of ["one-node-silent", "refused"]) {
+        const assessment = engine.open((opened) => assessCase(opened, name));
+        const members = topologyOf(assessment).groups.flatMap((group) => group.members.map(({ member }) => member));
+        expect([engine.id, name, members.toSorted()]).toEqual([
+          engine.id,
+          name,
+          assessment.members.map(({ member }) => member).toSorted(),
+        ]);
+      }
+  });
+});

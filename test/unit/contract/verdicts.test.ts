@@ -1,0 +1,93 @@
+import { describe, expect, it } from "vitest";
+import { assessmentSchema } from "../../../contract/model/assessment";
+import { findOutliers, predictShares } from "../../../contract/logic/balance-limits";
+import { listMetrics } from "../../../contract/logic/metrics";
+import { unfilled } from "../../../contract/i18n/format-message";
+import { assessStatus, assessStatusNow, judgeBalance, judgeConsistency, wordVerdict } from "../../../contract/logic/verdicts";
+import { catalogues } from "../../../main/core/catalogue";
+import { engines } from "../../../main/engine/registry";
+import { figuresOf } from "../../../main/store/history-figures";
+import { allClusterIds, assessmentOfCase } from "../../../tools/gallery/recorded-fleet";
+
+const nowMs = 1_800_000_000_000;
+const read = (clusterId: string) => assessmentOfCase(clusterId, nowMs);
+
+describe("the status of a cluster", () => {
+  it.each(engines.map(({ id }) => id))(
+    "is consistent for healthy %s, and unknown once the readings are stale",
+    (id) => {
+      const healthy = read(`${id}/healthy`);
+      expect(assessStatus(healthy)).toMatchObject({ health: "ok", consistency: "ok" });
+      expect(Object.values(assessStatusNow(healthy, nowMs + 2 * healthy.staleAfterMs))).not.toContain("ok");
+    },
+  );
+
+  it.each(allClusterIds().filter((id) => /\/(?:refused|garbled|one-node-silent)$/.test(id)))(
+    "is not all green for %s",
+    (id) => {
+      const { balance, consistency } = assessStatus(read(id));
+      expect([balance, consistency]).not.toEqual(["ok", "ok"]);
+    },
+  );
+
+  it.each([
+    ["hdfs/corrupt-block", "critical"],
+    ["kafka/two-brokers-killed", "critical"],
+    ["kafka/member-killed", "degraded"],
+    ["cassandra/node-killed", "degraded"],
+    ["etcd/corrupt-alarm", "critical"],
+    ["postgresql/two-primaries", "critical"],
+    ["redis-cluster/shard-gone", "critical"],
+    ["zookeeper/healthy-own-wildcard", "ok"],
+  ])("gives the consistency of %s as %s", (id, level) => {
+    expect(assessStatus(read(id)).consistency).toBe(level);
+  });
+
+  it("reports a missing block although all servers agree, also in an assessment stored without block counts", () => {
+    const now = read("hdfs/corrupt-block");
+    const { witnesses, tables, maps } = now.consistency;
+    expect(witnesses.map(({ verdict }) => verdict)).not.toContain("broken");
+    const stored = assessmentSchema.parse({ ...now, consistency: { witnesses, tables, maps } });
+    expect(judgeConsistency(stored)).toMatchObject({ level: "critical", headline: { code: "hdfs/BlocksMissing" } });
+    expect(judgeConsistency({ ...now, findings: [] }).level).toBe("critical");
+  });
+
+  it("has complete words in every recorded case", () => {
+    const has = (code: string) => code in catalogues.en;
+    const wrong = allClusterIds()
+      .flatMap((id) => [judgeBalance(read(id)), judgeConsistency(read(id))])
+      .flatMap((verdict) => [wordVerdict(verdict, has), ...verdict.details])
+      .filter((said) => !has(said.code) || unfilled(catalogues.en, said).length > 0);
+    expect(wrong).toEqual([]);
+  }, 120_000);
+});
+
+describe("an uneven cluster", () => {
+  it("names the DataNodes outside the balancer's threshold and predicts all of them inside it", () => {
+    const uneven = read("hdfs/healthy-uneven");
+    const used = uneven.balances[0]!;
+    const { above, below } = findOutliers(used);
+    expect(above.length + below.length).toBeGreaterThan(0);
+    expect(judgeBalance(uneven)).toMatchObject({ level: "degraded", action: { action: "hdfs/start-balancer" } });
+    const predicted = [...predictShares(used).values()];
+    expect(predicted).toHaveLength(used.shares.length);
+    expect(Math.max(...predicted)).toBeLessThanOrEqual(used.limits!.high! + 1e-6);
+  });
+
+  it("offers no rebalancing that is refused", () => {
+    const uneven = read("hdfs/healthy-uneven");
+    const objections = [{ code: "hdfs/no-one-active", facts: {} }];
+    const recoveries = uneven.recoveries.map((offer) => ({ ...offer, objections }));
+    expect(judgeBalance({ ...uneven, recoveries }).action).toBeNull();
+  });
+});
+
+it.each(engines.map(({ id }) => id))("every metric of %s with a value is recorded in the history", (id) => {
+  const healthy = read(`${id}/healthy`);
+  const lines = listMetrics(healthy)
+    .flatMap((metric) => metric.lines)
+    .filter(({ figure }) => figure.state === "known");
+  const stored = figuresOf(healthy);
+  expect(lines.length).toBeGreaterThan(5);
+  expect(lines.filter(({ series }) => !stored.has(series))).toEqual([]);
+});

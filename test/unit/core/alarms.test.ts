@@ -1,0 +1,155 @@
+import { expect, it } from "vitest";
+import type { Cluster } from "../../../contract/model/inventory";
+import type { Mute } from "../../../contract/model/mutes";
+import { standardPreferences } from "../../../contract/model/preferences";
+import { sentence } from "../../../contract/i18n/message";
+import { alarmWords, createAlarms, isQuietNow } from "../../../main/core/alerts/alarms";
+import { attentionOf } from "../../../main/core/alerts/attention";
+import { catalogues } from "../../../main/core/catalogue";
+import { muteAt, withMute } from "../../../main/core/handlers/mutes";
+import { summaryOf } from "../../../main/core/summary";
+import { assessmentOfCase } from "../../../tools/gallery/recorded-fleet";
+import { withFinding } from "../store/assessments";
+
+const cluster: Cluster = { clusterId: "one", name: "db", engine: "postgresql", nodes: [], members: [], addedAt: 0 };
+
+const never = (): boolean => false;
+
+it("calls once for what turned critical and once for its end, and never for a doubt alone", () => {
+  const alarms = createAlarms(never, never);
+  const levels = [
+    null,
+    "unknown",
+    "critical",
+    "critical",
+    "unknown",
+    "degraded",
+    "critical",
+    null,
+    null,
+    null,
+  ] as const;
+  const given = levels.map((level, at) => alarms(withFinding(at * 5_000, level))?.kind ?? null);
+  expect(given).toEqual([null, null, "critical", null, null, null, null, null, "critical-over", null]);
+});
+
+it("does not call for one look alone, nor on what was read before the desktop slept", () => {
+  const alarms = createAlarms(never, never);
+  const seen = withFinding(0, "critical");
+  const once = seen.findings.map((one) => ({ ...one, reason: sentence("assess/seen-once.reason") }));
+  expect(alarms({ ...seen, findings: once })).toBeNull();
+  expect(alarms({ ...seen, staleAfterMs: 0 })).toBeNull();
+  expect(alarms(seen)?.kind).toBe("critical");
+});
+
+it("notifies of each new kind of critical finding once, however soon after the last notification", () => {
+  const alarms = createAlarms(never, never);
+  const bodies = ["primary-killed", "two-primaries", "primary-killed", "two-primaries"].flatMap((name, at) => {
+    const alarm = alarms({ ...assessmentOfCase(`postgresql/${name}`, 0), clusterId: "one", takenAt: at * 5_000 });
+    return alarm === null ? [] : [alarm.newCodes];
+  });
+  expect(bodies).toEqual([["postgresql/NoPrimary"], ["postgresql/TwoPrimaries"]]);
+});
+
+/** What a person is told while recorded cases follow one another, each for a minute. */
+function callsOver(...cases: readonly string[]): readonly string[] {
+  const alarms = createAlarms(never, never);
+  return cases.flatMap((name, at) => {
+    const seen = assessmentOfCase(`postgresql/${name}`, 0);
+    const findings = seen.findings.map((one) => ({ ...one, firstSeenAt: at * 60_000 }));
+    return [0, 20_000, 40_000, 59_000].flatMap((afterMs) => {
+      const alarm = alarms({ ...seen, clusterId: "one", name: "db", findings, takenAt: at * 60_000 + afterMs });
+      return alarm === null ? [] : [alarmWords(alarm, catalogues.en, "en").title];
+    });
+  });
+}
+
+it.each([
+  [
+    ["healthy", "primary-host-gone", "healthy"],
+    ["db may be critical", "db is not critical"],
+  ],
+  [
+    ["primary-host-gone", "primary-killed"],
+    ["db may be critical", "db is critical"],
+  ],
+  [["primary-killed", "primary-host-gone", "primary-host-gone", "primary-killed"], ["db is critical"]],
+  [["healthy", "one-node-unreachable", "standby-stopped"], []],
+])("when a primary's host is lost, %j gives %j", (cases, calls) => {
+  expect(callsOver(...cases)).toEqual(calls);
+});
+
+it("calls for a second outage, though a host stayed out of reach after the first", () => {
+  const calls = callsOver("primary-killed", "one-node-unreachable", "one-node-unreachable", "primary-killed");
+  expect(calls).toEqual(["db is critical", "db is critical"]);
+});
+
+it("does not say that it is over because the host that showed it is out of reach", () => {
+  const alarms = createAlarms(never, never);
+  alarms(withFinding(0, "critical"));
+  expect([5_000, 10_000].map((atMs) => alarms(withFinding(atMs, "degraded", { nodes: [] })))).toEqual([null, null]);
+});
+
+it("tells what began in quiet hours when they are over, if it is still so", () => {
+  let isQuiet = true;
+  const alarms = createAlarms(() => isQuiet, never);
+  expect(alarms(withFinding(0, "critical"))).toBeNull();
+  isQuiet = false;
+  const alarm = alarms(withFinding(5_000, "critical"));
+  expect(alarm && alarmWords(alarm, catalogues.en, "en")).toMatchObject({ clusterId: "one", title: "db is critical" });
+});
+
+it("calls anew when a mute ends and it is still so", () => {
+  let isMuted = false;
+  const alarms = createAlarms(never, () => isMuted);
+  expect(alarms(withFinding(0, "critical"))?.kind).toBe("critical");
+  isMuted = true;
+  expect(alarms(withFinding(5_000, "critical"))).toBeNull();
+  isMuted = false;
+  expect(alarms(withFinding(10_000, "critical"))?.kind).toBe("critical");
+});
+
+it("a mute ends by itself, when it is taken back and when another one begins, and is kept for the report", () => {
+  const mute = (fromMs: number, untilMs: number): Mute => ({
+    clusterId: "one",
+    fromMs,
+    untilMs,
+    operator: "ops",
+    reason: "INC-1",
+  });
+  const first = withMute([], "one", mute(0, 1_000), 0);
+  expect([muteAt(first, "one", 999), muteAt(first, "one", 1_000), muteAt(first, "two", 0)]).toEqual([
+    mute(0, 1_000),
+    null,
+    null,
+  ]);
+  const second = withMute(first, "one", mute(500, 2_000), 500);
+  expect(second).toEqual([mute(500, 2_000), mute(0, 500)]);
+  expect(withMute(second, "one", null, 600)).toEqual([mute(500, 600), mute(0, 500)]);
+});
+
+it.each([
+  ["without quiet hours", {}, 0, false],
+  ["switched off", { notifies: false }, 0, true],
+  ["before midnight", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 1_400, true],
+  ["after midnight", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 419, true],
+  ["in the morning", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 420, false],
+])("is quiet %s: %j at minute %i: %s", (_when, given, minute, isQuiet) => {
+  expect(isQuietNow({ ...standardPreferences, ...given }, minute)).toBe(isQuiet);
+});
+
+it.each([
+  ["nothing", [], ["unknown", 0, "Evenkeel: no clusters yet"]],
+  ["all well", [null, null], ["ok", 0, "Evenkeel: all well"]],
+  ["what is down alone", ["critical", "unknown", "watch", null], ["critical", 1, "1 down, 2 to look at"]],
+  ["what needs a look", ["watch", "unknown", null], ["unknown", 2, "0 down, 2 to look at"]],
+] as const)("the icon beside the clock counts %s", (_what, levels, expected) => {
+  const fleet = levels.map((level) => summaryOf(cluster, withFinding(0, level), null));
+  const { level, count, title } = attentionOf(fleet, 1_000, catalogues.en, "en");
+  expect([level, count, title]).toEqual(expected);
+});
+
+it("what was well and has not been read since is looked at", () => {
+  const fleet = [summaryOf(cluster, withFinding(0, null), null)];
+  expect(attentionOf(fleet, 3_600_000, catalogues.en, "en")).toMatchObject({ level: "unknown", count: 1 });
+});

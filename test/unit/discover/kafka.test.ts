@@ -1,0 +1,96 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import type { DiscoveryAsk, HostProcess } from "../../../main/engine/engine";
+import { kafkaDiscovery } from "../../../main/engine/kafka/discovery";
+import { kafkaProbes } from "../../../main/engine/kafka/probes";
+import type { KafkaSite } from "../../../main/engine/kafka/settings";
+import type { Command, NodeAccess } from "../../../main/ssh/access";
+import { readResponse } from "../../../tools/record/case";
+
+let folder = "";
+/** What left the host. */
+let said = "";
+
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), "kafka-"));
+  mkdirSync(join(folder, "config"));
+  mkdirSync(join(folder, "data"));
+  writeFileSync(join(folder, "data", "meta.properties"), "version=1\ncluster.id=ZXZlbmtlZWwta2Fma2EtMQ\nnode.id=1\n");
+  writeFileSync(
+    join(folder, "config", "server.properties"),
+    `# broker
+process.roles=broker,controller
+node.id = 1
+controller.quorum.voters=1@k1:9093,2@k2:9093
+controller.listener.names=CONTROLLER
+listeners=CLIENTS://:9092,CONTROLLER://k1:9093
+listener.security.protocol.map=CLIENTS:SSL,CONTROLLER:PLAINTEXT
+ssl.keystore.password=hunter2
+sasl.jaas.config=PlainLoginModule required \\
+  username="ops" password="hunter2";
+log.dirs=${folder}/data
+`,
+  );
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function discovered(): Promise<{ readonly process: HostProcess; readonly settings: KafkaSite["settings"] }> {
+  // Started as Kafka's own quick start says, in its directory.
+  const process: HostProcess = {
+    pid: 214,
+    parentPid: 1,
+    name: "java",
+    argv: ["java", "-cp", "/opt/kafka/bin/../libs/*", "kafka.Kafka", "config/server.properties"],
+    account: "kafka",
+    program: "/usr/bin/java",
+    workingDirectory: folder,
+    outputFile: "",
+    service: { kind: "supervisor", program: "kafka" },
+  };
+  const access = {
+    node: "k1",
+    run: ({ argv: [program, ...words] }: Command) => {
+      const stdout = execFileSync(program, words, { encoding: "utf8" });
+      said += stdout;
+      return Promise.resolve({ stdout });
+    },
+  } as unknown as NodeAccess;
+  const ask = {
+    given: { user: "", certFile: "", keyFile: "" },
+    processes: () => Promise.resolve([process]),
+    call: () => Promise.resolve(readResponse("kafka", "healthy", "k1", "served")),
+    reasonOf: () => ({ code: "ssh/deadline", facts: {} }),
+  } as unknown as DiscoveryAsk;
+  const { members, problems } = await kafkaDiscovery.look(access, ask);
+  expect(problems).toEqual([]);
+  return { process, settings: members[0]?.member.settings as KafkaSite["settings"] };
+}
+
+it("looks for a broker's process by words that its command line has, also where it was started beside its configuration", async () => {
+  const { process, settings } = await discovered();
+  const { liveness } = kafkaProbes({ member: "k1", node: "k1", settings });
+  const script = liveness.ask.kind === "read" ? liveness.ask.script : "";
+  const wanted = [...script.matchAll(/case \$line in \*'?([^'*]+)'?\*\)/g)].map(([, word = ""]) => word);
+  expect(wanted).toHaveLength(2);
+  // A shell reads the command line without the zero bytes between its words.
+  for (const word of wanted) expect(process.argv.join("")).toContain(word);
+});
+
+it("reads of the configuration what it needs, and takes no password off the host", async () => {
+  const { settings } = await discovered();
+  expect(settings).toMatchObject({
+    nodeId: 1,
+    isBroker: true,
+    port: 9092,
+    tls: true,
+    controllerHost: "k1",
+    controllerPort: 9093,
+    controllerTls: false,
+    dataDirectory: `${folder}/data`,
+  });
+  expect(said).toContain("meta cluster.id=ZXZlbmtlZWwta2Fma2EtMQ");
+  expect(said).not.toMatch(/hunter2|ops/);
+});

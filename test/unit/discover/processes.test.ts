@@ -1,0 +1,25 @@
+import { expect, it } from "vitest";
+import { parseProcesses } from "../../../main/discover/processes";
+import { controlOf, controlText } from "../../../main/engine/shared/service-control";
+
+/** Redis 7.0.15 under supervisor 4.2.5 of Debian 12: it has written its title over its environment. */
+const underSupervisor = (supervised: string): string => `process 214 190 redis-server
+keeper supervisord
+supervised ${supervised}
+account redis
+program /usr/bin/redis-check-rdb
+cgroup 0::/system.slice/supervisor.service
+arg /usr/bin/redis-server 0.0.0.0:6379 [cluster]
+`;
+
+it("the unit of all that supervisor keeps is never taken for the keeper of one program", () => {
+  const controls = ["redis", "shop:redis", ""].map((name) => {
+    const [process] = parseProcesses(underSupervisor(name));
+    return process && controlOf(controlText(process.service));
+  });
+  expect(controls).toEqual([
+    { kind: "supervisor", program: "redis" },
+    { kind: "supervisor", program: "shop:redis" },
+    null,
+  ]);
+});

@@ -1,0 +1,199 @@
+import { describe, expect, it } from "vitest";
+import { parseLocal } from "../../../../main/engine/cassandra/answers";
+import { isRemoved } from "../../../../main/engine/cassandra/away";
+import { cassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
+import { cleanUp } from "../../../../main/engine/cassandra/recovery/clean-up";
+import { repairKeyspace } from "../../../../main/engine/cassandra/recovery/repair";
+import { replaceNode } from "../../../../main/engine/cassandra/recovery/replace-node";
+import { restartNode } from "../../../../main/engine/cassandra/recovery/restart";
+import { rollingRestart, rollingRestartByRack } from "../../../../main/engine/cassandra/recovery/rolling-restart";
+import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
+import { servedKeyspaces, snapshotCassandra, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
+import type { Engine } from "../../../../main/engine/engine";
+import { ParseError } from "../../../../main/probe/probe";
+import { assessAltered, offered } from "../../../support/altered";
+import { replay, type Alter } from "../../../../tools/record/case";
+
+const engine = { id: "cassandra", settings: cassandraSettings, probes: cassandraProbes } as unknown as Engine<
+  typeof cassandraSettings,
+  CassandraProbes,
+  unknown
+>;
+const snapshotOf = (name: string, alter?: Alter): CassandraSnapshot => snapshotCassandra(replay(engine, name, alter));
+const codes = (said: readonly { readonly code: string }[]): readonly string[] => said.map(({ code }) => code);
+
+type Row = Readonly<Record<string, unknown>>;
+const changeRows = (raw: string, change: (rows: readonly Row[]) => readonly Row[]): string =>
+  JSON.stringify(change(JSON.parse(raw) as Row[]));
+
+describe("work on all nodes", () => {
+  /** cs3 is stopped and in the inventory, and somebody has removed it from the ring. */
+  const removed: Alter = (raw, probe) =>
+    probe === "peers" ? changeRows(raw, (rows) => rows.filter(({ peer }) => !String(peer).endsWith(".133"))) : raw;
+
+  it.each([
+    [rollingRestart, "ONE"],
+    [rollingRestartByRack, "ONE"],
+    [cleanUp, "all"],
+  ])("starts and asks no node that the ring does without, and says so: $action", (recovery, target) => {
+    const { steps, warnings } = recovery.plan(snapshotOf("node-killed", removed), target);
+    expect([...new Set(steps.map(({ node }) => node))]).toEqual(["cs1", "cs2"]);
+    expect(warnings).toContainEqual({ code: "cassandra/warning.left-out", facts: { members: "cs3" } });
+  });
+
+  it("repairs a ring that does without a node of the inventory", () => {
+    expect(repairKeyspace.objections(snapshotOf("node-killed", removed))).toEqual([]);
+  });
+
+  it("names the nodes of the ring that are not among the hosts here", () => {
+    const two = snapshotCassandra(replay(engine, "healthy").slice(0, 2));
+    expect(rollingRestart.plan(two, "ONE").warnings).toMatchObject([{ facts: { members: "198.18.0.133:7000" } }]);
+  });
+
+  // It takes no clients, and is among nobody's peers, until it has all its rows.
+  const joining: Alter = (raw, probe) =>
+    ["gossip", "outbound"].includes(probe)
+      ? changeRows(raw, (rows) => [...rows, { ...rows[0], address: "198.18.0.134", status_with_port: "BOOT,7" }])
+      : raw;
+
+  it("waits for a node that joins, whose copying it would break", () => {
+    expect(offered(assessAltered("cassandra", "healthy", joining))).toEqual(
+      ["cs1", "cs2", "cs3"].map((member) => `cassandra/restart-node ${member}`),
+    );
+    expect(codes(restartNode.plan(snapshotOf("healthy", joining), "cs1").warnings)).toEqual([
+      "cassandra/warning.ring-changes",
+    ]);
+    expect(offered(assessAltered("cassandra", "node-killed", joining))).toEqual(["cassandra/restart-node cs3"]);
+  });
+});
+
+it("says that rows with one copy are lost when their node is replaced, and takes it for the risk that it is", () => {
+  const planWith = (copies: number) =>
+    replaceNode.plan(
+      snapshotOf("node-killed", (raw) => raw.replace('"dc1": "3"', `"dc1": "${copies}"`)),
+      "cs3",
+    );
+  expect(planWith(3).risk).toBeUndefined();
+  expect(planWith(1).risk).toBe("R3");
+  expect(codes(planWith(1).warnings)).toContain("cassandra/warning.rows-lost");
+  expect(codes(planWith(3).warnings)).not.toContain("cassandra/warning.rows-lost");
+});
+
+describe("a node that was away for longer than deletions are remembered, while another is down too", () => {
+  const hints =
+    '[{"host_id": "x", "address": "198.18.0.133", "port": 7000, "files": 3, "oldest": "2026-01-01T00:00:00Z"}]';
+  const afterOutage = snapshotOf("rows-refused", (raw, probe) => (probe === "hints" ? hints : raw));
+  const objections = (snapshot: CassandraSnapshot): readonly string[] =>
+    codes(restartNode.targets(snapshot).find(({ target }) => target === "cs3")?.objections ?? []);
+
+  it("may be started on a person's word where the whole ring may have been off: nothing could replace it", () => {
+    expect(objections(afterOutage)).toEqual([]);
+    expect(restartNode.plan(afterOutage, "cs3")).toMatchObject({
+      risk: "R3",
+      warnings: [{ code: "cassandra/warning.away-too-long" }],
+    });
+  });
+
+  it("is not started where another has run all that time", () => {
+    const nodes = afterOutage.nodes.map((node) => {
+      const { liveness } = node;
+      if (liveness.kind !== "value" || liveness.value.kind !== "running") return node;
+      return { ...node, liveness: { ...liveness, value: { ...liveness.value, ageMs: 20 * 86_400_000 } } };
+    });
+    expect(objections({ ...afterOutage, nodes })).toEqual(["cassandra/away-too-long"]);
+  });
+});
+
+describe("the keyspaces that are judged", () => {
+  const served = (alter: Alter): readonly string[] =>
+    servedKeyspaces(snapshotOf("healthy", alter)).map(({ name }) => name);
+
+  it("are those of the schema that most nodes have", () => {
+    const firstBehind: Alter = (raw, probe, member) => {
+      if (member !== "cs1") return raw;
+      if (probe === "local") return raw.replace(/("schema_version": ")\w/, "$10");
+      return probe === "keyspaces" ? raw.replace('"shop"', '"old"') : raw;
+    };
+    expect(served(firstBehind)).toEqual(["shop"]);
+  });
+
+  it("may have a name that begins as Cassandra's own do", () => {
+    expect(served((raw) => raw.replaceAll('"shop"', '"system_events"'))).toEqual(["system_events"]);
+  });
+});
+
+it("calls no repair overdue that may be older than the history and still in time", () => {
+  const overdue = (graceDays: number): unknown =>
+    assessAltered("cassandra", "repair-overdue", (raw, probe) =>
+      probe === "tables"
+        ? changeRows(raw, (rows) =>
+            rows.map((row) =>
+              row["keyspace_name"] === "shop" ? { ...row, id: "", gc_grace_seconds: graceDays * 86_400 } : row,
+            ),
+          )
+        : raw,
+    ).findings.find(({ code }) => code === "cassandra/RepairOverdue")?.level;
+  expect([overdue(10), overdue(90)]).toEqual(["degraded", "unknown"]);
+});
+
+describe("data centres of different sizes", () => {
+  /** cs1 and cs2 share one copy; cs3 keeps one alone. */
+  const twoCentres: Alter = (raw) =>
+    raw.replace('"dc1", "rack": "rack3"', '"dc2", "rack": "rack3"').replace('"dc1": "3"', '"dc1": "1", "dc2": "1"');
+  const { balances, consistency } = assessAltered("cassandra", "healthy", twoCentres);
+
+  it("are not held against each other", () => {
+    // cs1 has two thirds, against a half in its own data centre; that cs3 has all rows is no skew.
+    expect(balances[0]).toMatchObject({ verdict: "skewed", skew: { value: expect.closeTo(4 / 3, 2) as number } });
+  });
+
+  it("each have their own preview: nobody takes over from the only node of one", () => {
+    const previews = consistency.maps[0]?.whatIf.map(({ change: { code, facts }, slotCount }) => [
+      code.replace(/^.*\.|-with$/g, ""),
+      facts["member"] ?? facts["keyspace"],
+      facts["ranges"],
+      Math.round(slotCount / 100),
+    ]);
+    expect(previews).toEqual(
+      expect.arrayContaining([
+        ["joins", "shop (dc1)", 11, 33],
+        ["joins", "shop (dc2)", 16, 50],
+        ["leaves", "cs2", 8, 33],
+        ["replaced", "cs3", 24, 100],
+      ]),
+    );
+  });
+});
+
+it("calls no node removed that is known here by a name alone: the others list addresses", () => {
+  const members = replay(engine, "node-killed").map(({ site, ...rest }) => ({
+    ...rest,
+    site: { ...site, settings: { ...site.settings, address: `${site.member}:7000` } },
+  }));
+  const snapshot = snapshotCassandra(members);
+  expect(snapshot.nodes.filter((node) => isRemoved(snapshot, node))).toEqual([]);
+});
+
+it("has the history of repairs, which all nodes share, read by three nodes of a data centre", () => {
+  const [, , third] = replay(engine, "healthy");
+  const { site, readings } = third!;
+  const isAskedAfter = (count: number, dataCentre: string, connections: number): unknown => {
+    const { peers, outbound } = readings;
+    if (peers.kind !== "value" || outbound.kind !== "value") throw new Error("they are recorded");
+    const addresses = Array.from({ length: count }, (_, at) => `198.18.0.10${at}:7000`);
+    return cassandraProbes(site).repairHistory.isNeeded?.({
+      ...readings,
+      peers: { ...peers, value: addresses.map((address) => ({ ...peers.value[0], address, dataCentre })) },
+      outbound: { ...outbound, value: addresses.map((address) => ({ address, connections })) },
+    });
+  };
+  expect([isAskedAfter(2, "dc1", 1), isAskedAfter(3, "dc1", 1)]).toEqual([true, false]);
+  expect([isAskedAfter(3, "dc2", 1), isAskedAfter(3, "dc1", 0)]).toEqual([true, true]);
+});
+
+it("takes no identity that nodetool would read as an order, and no token beyond all partitioners", () => {
+  let local = "";
+  replay(engine, "healthy", (raw, probe) => (probe === "local" ? (local = raw) : raw));
+  expect(() => parseLocal(local.replace(/("host_id": ")[^"]+/, "$1force"))).toThrow(ParseError);
+  expect(() => parseLocal(local.replace(/("tokens": \[")[^"]+/, `$1${"9".repeat(400)}`))).toThrow(ParseError);
+});

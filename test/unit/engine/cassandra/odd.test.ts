@@ -1,0 +1,207 @@
+import { describe, expect, it } from "vitest";
+import { actsFor } from "../../../../contract/logic/acts";
+import { sentence, type Code, type Sentence } from "../../../../contract/i18n/message";
+import { cassandraHealth } from "../../../../main/engine/cassandra/health";
+import { cassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
+import { parseKeyspaces } from "../../../../main/engine/cassandra/answers";
+import { removeNode } from "../../../../main/engine/cassandra/recovery/remove-node";
+import { restartNode } from "../../../../main/engine/cassandra/recovery/restart";
+import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
+import { snapshotCassandra, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
+import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Liveness } from "../../../../main/engine/shared/process-liveness";
+import { ParseError } from "../../../../main/probe/probe";
+import { assessAltered, codesOf, offered as offeredBy } from "../../../support/altered";
+import { replay, type Alter } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof cassandraSettings, CassandraProbes>[];
+
+const parts = { id: "cassandra", settings: cassandraSettings, probes: cassandraProbes };
+
+const engine = parts as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>;
+
+const recorded = (name: string): Members => replay(engine, name);
+
+/** Who may be restarted in a recorded ring whose keyspace had two copies instead of three. */
+function offered(name: string): readonly string[] {
+  const members = recorded(name).map((one): Members[number] => {
+    const { keyspaces } = one.readings;
+    if (keyspaces.kind !== "value") return one;
+    const value = keyspaces.value.map((keyspace) =>
+      keyspace.name === "shop" ? { ...keyspace, replication: { kind: "simple", copies: 2 } as const } : keyspace,
+    );
+    return { ...one, readings: { ...one.readings, keyspaces: { ...keyspaces, value } } };
+  });
+  return restartNode
+    .targets(snapshotCassandra(members))
+    .flatMap(({ target, objections }) => (objections.length === 0 ? [target] : []));
+}
+
+it("restarts a node of a keyspace with two copies, unless the other copy is away already", () => {
+  expect(offered("healthy")).toEqual(["cs1", "cs2", "cs3"]);
+  expect(offered("node-killed")).toEqual(["cs3"]);
+});
+
+it("takes no name of a keyspace that nodetool would read as an option", () => {
+  const told = (name: string): string =>
+    `[{"keyspace_name": "${name}", "replication": {"class": "org.apache.cassandra.locator.SimpleStrategy", "replication_factor": "3"}}]`;
+  expect(parseKeyspaces(told("shop"))).toHaveLength(1);
+  expect(() => parseKeyspaces(told("--in-local-dc"))).toThrow(ParseError);
+});
+
+it("says that nobody serves where every node is gone, and not where one of them is unseen", () => {
+  const nobodyServes = (members: Members): readonly unknown[] =>
+    cassandraHealth
+      .filter(({ code }) => code === "cassandra/NobodyServes")
+      .flatMap(({ find }) => find(snapshotCassandra(members)))
+      .map(({ cannotTell }) => cannotTell?.code);
+  const gone = recorded("healthy").map((one): Members[number] => {
+    const { local, liveness } = one.readings;
+    if (liveness.kind !== "value") return one;
+    const reason = { code: "ssh/dial-refused", facts: {} } as const;
+    const readings = {
+      ...one.readings,
+      local: { kind: "failed", reason, evidence: local.evidence } as const,
+      liveness: { ...liveness, value: { kind: "not-running" } as const },
+    };
+    return { ...one, readings };
+  });
+  expect(nobodyServes(recorded("healthy"))).toEqual([]);
+  expect(nobodyServes(gone)).toEqual([undefined]);
+  const [first, ...others] = gone;
+  const unseen = { ...first!, readings: { ...first!.readings, liveness: first!.readings.local } } as Members[number];
+  expect(nobodyServes([unseen, ...others])).toEqual(["cassandra/not-all-seen"]);
+});
+
+it("calls no rows refused that nodes on the other side of a split may serve", () => {
+  const refused = (isSeen: boolean): readonly unknown[] => {
+    const members = recorded("rows-refused").map((one): Members[number] => {
+      if (isSeen || one.site.member === "cs1") return one;
+      const reason = sentence("ssh/unreachable");
+      const failed = { kind: "failed", reason, evidence: one.readings.local.evidence } as const;
+      return { ...one, readings: { ...one.readings, local: failed, liveness: failed } };
+    });
+    return cassandraHealth
+      .filter(({ code }) => code === "cassandra/RowsRefused")
+      .flatMap(({ find }) => find(snapshotCassandra(members)))
+      .map(({ cannotTell }) => cannotTell?.code);
+  };
+  expect(refused(true)).toEqual([undefined]);
+  expect(refused(false)).toEqual(["cassandra/not-all-seen"]);
+});
+
+describe("a stopped node that would bring deleted rows back", () => {
+  const restart = "cassandra/restart-node cs3";
+  const hintsSince =
+    (oldest: string): Alter =>
+    (raw, probe, member) =>
+      probe === "hints" && member !== "cs3"
+        ? `[{"host_id": "728c221c-885b-48f3-997c-cd2c76c8daf5", "address": "198.18.0.133", "port": 7000, "files": 3, "oldest": "${oldest}"}]`
+        : raw;
+
+  it("is not started where the others have kept writes for it longer than deletions are remembered", () => {
+    expect(offeredBy(assessAltered("cassandra", "node-killed", hintsSince("2026-12-05T00:00:00Z")))).not.toContain(
+      restart,
+    );
+    expect(offeredBy(assessAltered("cassandra", "node-killed", hintsSince("2026-12-16T00:00:00Z")))).toContain(restart);
+  });
+
+  it("is not started, nor missed, where the ring does without it", () => {
+    const removed = assessAltered("cassandra", "node-killed", (raw, probe, member) =>
+      member !== "cs3" && ["peers", "gossip", "outbound", "inbound"].includes(probe)
+        ? JSON.stringify(
+            (JSON.parse(raw) as Record<string, unknown>[]).filter(
+              (one) => !String(one["peer"] ?? one["address"]).endsWith(".133"),
+            ),
+          )
+        : raw,
+    );
+    expect(offeredBy(removed)).not.toContain(restart);
+    expect(codesOf(removed)).toContain("cassandra/NodeRemoved");
+    expect(codesOf(removed)).not.toContain("cassandra/NodeStopped");
+  });
+
+  it("is started with a warning where nobody can tell how long it was away", () => {
+    const warnings = restartNode.plan(snapshotCassandra(recorded("node-killed")), "cs3").warnings;
+    expect(warnings.map(({ code }) => code)).toEqual(["cassandra/warning.time-away"]);
+  });
+});
+
+describe("a node is removed from the ring", () => {
+  /** Why cs3 may not be removed where its own host and port say this; the others do not hear it. */
+  function objections(code: Code, liveness: Liveness | null): readonly string[] | undefined {
+    const members = recorded("node-killed").map((one): Members[number] => {
+      if (one.site.member !== "cs3") return one;
+      const { local, liveness: seen } = one.readings;
+      const failed = { kind: "failed", reason: sentence(code), evidence: local.evidence } as const;
+      const told = liveness === null ? failed : ({ kind: "value", value: liveness, evidence: seen.evidence } as const);
+      return { ...one, readings: { ...one.readings, local: failed, liveness: told } };
+    });
+    const target = removeNode.targets(snapshotCassandra(members)).find((one) => one.target === "cs3");
+    return target?.objections.map((one) => one.code);
+  }
+  const running = { kind: "running", pid: 7, isStopped: false, ageMs: 900_000 } as const;
+
+  it("where its host shows no process, or cannot be asked", () => {
+    expect(objections("ssh/dial-refused", { kind: "not-running" })).toEqual([]);
+    expect(objections("ssh/dial-refused", null)).toEqual([]);
+  });
+
+  it("not while it runs, be it cut off from the others, hung or refusing this login", () => {
+    const why = ["cassandra/not-proven-down"];
+    expect(objections("ssh/deadline", running)).toEqual(why);
+    expect(objections("ssh/deadline", { ...running, isStopped: true })).toEqual(why);
+    expect(objections("wire/login-refused", running)).toEqual(why);
+    expect(objections("wire/login-refused", null)).toEqual(why);
+  });
+});
+
+describe("a node that the others ask for no rows, though they are connected to it", () => {
+  /** cs3 has stopped its gossip, and cannot be read from here. */
+  const unread = (status: string): CassandraSnapshot =>
+    snapshotCassandra(
+      replay(engine, "gossip-stopped", (raw) => raw.replaceAll("shutdown,true", status)).filter(
+        ({ site }) => site.member !== "cs3",
+      ),
+    );
+
+  it.each(["shutdown,true", "hibernate,true"])("is no live copy, and is not removed: %s", (status) => {
+    const codes = ({ objections }: { readonly objections: readonly Sentence[] }) => objections.map(({ code }) => code);
+    expect(restartNode.targets(unread(status)).flatMap(codes)).toEqual(Array(2).fill("cassandra/rows-at-risk"));
+    expect(removeNode.targets(unread(status)).flatMap(codes)).toEqual(["cassandra/not-proven-down"]);
+  });
+});
+
+it("answers a schema that differs by restarting the node that is alone with it", () => {
+  const seen = assessAltered("cassandra", "schemas-differ", (raw) => raw);
+  const [finding] = seen.findings.filter(({ code }) => code === "cassandra/SchemasDiffer");
+  const versions = String(finding?.facts["members"])
+    .split(", ")
+    .map((one) => one.split(": "));
+  const alone = versions.filter(([, version]) => versions.filter(([, other]) => other === version).length === 1);
+  expect(alone).toHaveLength(1);
+  expect(finding && actsFor(finding, seen.findings, seen.recoveries)[0]).toMatchObject({ target: alone[0]?.[0] });
+});
+
+it("restarts all nodes only at a level that every range keeps without any one of them", () => {
+  const levelsWith = (copies: string, alter: Alter = (raw) => raw): readonly string[] =>
+    offeredBy(
+      assessAltered("cassandra", "healthy", (raw, ...of) => alter(raw.replace('"dc1": "3"', copies), ...of)),
+    ).flatMap((one) => /^cassandra\/rolling-restart (.*)/.exec(one)?.[1] ?? []);
+  expect(levelsWith('"dc1": "3"')).toEqual(["QUORUM", "ONE"]);
+  expect(levelsWith('"dc1": "2"')).toEqual(["ONE"]);
+  // Two copies of three are left in all, and no majority in the data centre of the one that is away.
+  const twoCentres: Alter = (raw) => raw.replace('"dc1", "rack": "rack3"', '"dc2", "rack": "rack3"');
+  expect(levelsWith('"dc1": "2", "dc2": "1"', twoCentres)).toEqual(["QUORUM", "ONE"]);
+  expect(levelsWith('"dc1": "3"', (raw, probe) => (probe === "keyspaces" ? "?" : raw))).toEqual([]);
+});
+
+it("shows no heap, and says why, where JMX wants a login", () => {
+  const { members } = assessAltered("cassandra", "repair-interrupted", (raw, probe) =>
+    probe === "jvm" ? '{"error":"java.lang.SecurityException: Authentication failed! Credentials required"}' : raw,
+  );
+  expect(members[0]?.figures.find(({ name }) => name === "cassandra/figure.heap")?.figure).toMatchObject({
+    state: "missing",
+    reason: { code: "cassandra/jmx-refused" },
+  });
+});

@@ -1,0 +1,277 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { createServer, type AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { cleanupsProbe } from "../../../../main/engine/cassandra/cleanups";
+import { hintFilesProbe } from "../../../../main/engine/cassandra/hint-files";
+import { cassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
+import { barredStep, keepAside, storageObjections } from "../../../../main/engine/cassandra/recovery/own-disks";
+import { replaceNode } from "../../../../main/engine/cassandra/recovery/replace-node";
+import { restartNode } from "../../../../main/engine/cassandra/recovery/restart";
+import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
+import { nodeIn, snapshotCassandra, type Node } from "../../../../main/engine/cassandra/snapshot";
+import { storageProbe, type Storage } from "../../../../main/engine/cassandra/storage";
+import type { Effect, Engine, MemberReadings } from "../../../../main/engine/engine";
+import { NotThere } from "../../../../main/probe/probe";
+import { replay } from "../../../../tools/record/case";
+
+type Member = MemberReadings<typeof cassandraSettings, CassandraProbes>;
+
+const parts = { id: "cassandra", settings: cassandraSettings, probes: cassandraProbes };
+/** cs3 is stopped. */
+const recorded: readonly Member[] = replay(
+  parts as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>,
+  "node-killed",
+);
+
+let root: string;
+let home: string;
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), "evenkeel-cassandra-"));
+  chmodSync(root, 0o755);
+  home = join(root, "lib");
+  for (const name of ["data/system", "commitlog", "hints"]) mkdirSync(join(home, name), { recursive: true });
+  writeFileSync(join(home, "commitlog/CommitLog-7-1.log"), "");
+  configure();
+});
+afterEach(() => {
+  chmodSync(home, 0o755);
+  rmSync(root, { recursive: true });
+});
+
+function configure(...lines: readonly string[]): void {
+  const own = [`data_file_directories:`, `  - ${home}/data/`, `commitlog_directory: ${home}/commitlog`];
+  writeFileSync(join(root, "cassandra.yaml"), [...own, ...lines, ""].join("\n"));
+}
+
+function siteWith(changed: Partial<Member["site"]["settings"]>): Member["site"] {
+  const [old] = recorded;
+  if (old === undefined) throw new Error("nothing is recorded");
+  const own = { configFile: join(root, "cassandra.yaml"), dataDirectory: `${home}/data` };
+  return { ...old.site, settings: { ...old.site.settings, ...own, ...changed } };
+}
+
+interface Looked {
+  /** Come before the programs of this host. */
+  readonly fakes?: string;
+  readonly storageDirectory?: string;
+}
+
+/** The probe's own script, by a login that is not root. */
+function look({ fakes = "", storageDirectory = home }: Looked = {}): Storage {
+  const { ask, parse } = storageProbe(siteWith({ storageDirectory }));
+  const [program = "", ...words] = ask.kind === "run" ? ask.command.argv : [];
+  const text = execFileSync(program, words, {
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "ignore"],
+    env: { PATH: `${fakes}:${process.env["PATH"] ?? ""}` },
+    ...(process.getuid?.() === 0 && { uid: 65_534, gid: 65_534 }),
+  });
+  return parse(text);
+}
+
+/** The stopped node with what was read of its disks. */
+function stopped(value: Storage): Node {
+  const members = recorded.map((one): Member => {
+    const { evidence } = one.readings.storage;
+    return { ...one, readings: { ...one.readings, storage: { kind: "value", value, evidence } } };
+  });
+  const node = nodeIn(snapshotCassandra(members), "cs3");
+  if (node === null) throw new Error("cs3 is not recorded");
+  return node;
+}
+
+function run(effect: Effect | undefined): number | null {
+  const [program = "", ...words] = effect?.kind === "run" ? effect.command.argv : [];
+  return spawnSync(program, words, { stdio: "ignore" }).status;
+}
+
+const objectionsTo = (storage: Storage): readonly string[] =>
+  storageObjections(stopped(storage), null).map(({ code, facts }) => `${code} ${String(facts["path"])}`);
+
+describe("the directories of a node that is to start empty", () => {
+  const held = (storage: Storage): readonly string[] =>
+    storage.directories.map(({ path, holds }) => `${path.slice(home.length)} ${holds}`);
+
+  it("are all named, that of Cassandra's own tables among them", () => {
+    mkdirSync(join(home, "own/system"), { recursive: true });
+    configure(`local_system_data_file_directory: ${home}/own`);
+    const seen = look();
+    expect(held(seen)).toEqual([
+      "/data files",
+      "/commitlog files",
+      "/hints nothing",
+      "/saved_caches nothing",
+      "/own files",
+    ]);
+    expect(objectionsTo(seen)).toEqual([]);
+  });
+
+  it("are closed, not empty, where this login cannot go to them", () => {
+    chmodSync(home, 0o600);
+    const seen = look();
+    expect(held(seen)).toEqual(["/data closed", "/commitlog closed", "/hints closed", "/saved_caches closed"]);
+    expect(objectionsTo(seen)).toHaveLength(4);
+  });
+
+  it("are not guessed where the node was started with another directory than that of its data", () => {
+    expect(objectionsTo(look({ storageDirectory: "" }))).toEqual([
+      "cassandra/directory-untold hints_directory",
+      "cassandra/directory-untold saved_caches_directory",
+    ]);
+    configure("hints_directory: [", "  /srv/hints]", "saved_caches_directory: caches");
+    expect(objectionsTo(look())).toEqual([
+      "cassandra/directory-untold hints_directory",
+      "cassandra/directory-untold caches",
+    ]);
+  });
+
+  it("stay in the answer where their disk does not tell how much room it has", () => {
+    const fakes = join(root, "fakes");
+    mkdirSync(fakes);
+    writeFileSync(join(fakes, "df"), "#!/bin/sh\nexit 1\n", { mode: 0o755 });
+    const seen = look({ fakes });
+    expect(held(seen)).toHaveLength(4);
+    expect(seen.directories[0]?.availableBytes).toBeNull();
+    expect(look().directories[0]?.availableBytes).toBeGreaterThan(0);
+  });
+
+  it("are not moved aside where one is a link: Cassandra would fill the disk that the link lies on", () => {
+    mkdirSync(join(root, "big/system"), { recursive: true });
+    rmSync(join(home, "data"), { recursive: true });
+    symlinkSync(join(root, "big"), join(home, "data"));
+    expect(objectionsTo(look())).toEqual([`cassandra/directory-is-disk ${home}/data`]);
+    rmSync(join(root, "big"), { recursive: true });
+    expect(objectionsTo(look())).toEqual([`cassandra/directory-closed ${home}/data`]);
+  });
+
+  it("get other names all together or not at all, and their own back", () => {
+    const [step] = keepAside(stopped(look()), ".kept-1");
+    const back = step?.undo.kind === "by" ? step.undo.effect : undefined;
+    const before = readdirSync(home);
+    expect([run(step?.effect), readdirSync(home)]).toEqual([0, ["commitlog.kept-1", "data.kept-1", "hints"]]);
+    mkdirSync(join(home, "data"));
+    expect([run(back), readdirSync(home)]).toEqual([0, before]);
+    // The second one cannot be renamed.
+    rmSync(join(home, "commitlog"), { recursive: true });
+    expect([run(step?.effect), readdirSync(home)]).toEqual([1, ["data", "hints"]]);
+  });
+});
+
+it("is not started again where it last wrote before the others forgot deletions", () => {
+  const offered = (): readonly string[] | undefined => {
+    const node = stopped(look());
+    const members = recorded.map((one) => (one.site.member === "cs3" ? { ...one, readings: node.readings } : one));
+    const target = restartNode.targets(snapshotCassandra(members)).find((one) => one.target === "cs3");
+    return target?.objections.map(({ code }) => code);
+  };
+  expect(offered()).toEqual([]);
+  const long = new Date(Date.now() - 11 * 24 * 3_600_000);
+  for (const name of ["commitlog/CommitLog-7-1.log", "commitlog"]) utimesSync(join(home, name), long, long);
+  expect(offered()).toEqual(["cassandra/away-too-long"]);
+});
+
+it("is kept from starting, and let start again, by a line of its configuration", () => {
+  const file = join(root, "cassandra.yaml");
+  const before = readFileSync(file, "utf8");
+  const step = barredStep({ ...stopped(look()), site: siteWith({}) });
+  expect(run(step?.effect)).toBe(0);
+  expect(look().isBarred).toBe(true);
+  expect(run(step?.undo.kind === "by" ? step.undo.effect : undefined)).toBe(0);
+  expect([look().isBarred, readFileSync(file, "utf8")]).toEqual([false, before]);
+});
+
+it("tells by its files for whom it keeps hints, and since when", () => {
+  const { ask, parse } = hintFilesProbe(siteWith({ hintsDirectory: join(home, "hints") }));
+  const look = (): unknown =>
+    parse(spawnSync("/bin/sh", ["-c", ask.kind === "read" ? ask.script : ""], { encoding: "utf8" }).stdout);
+  expect(look()).toEqual([]);
+  const hostId = "d0d85b35-069b-4d41-a708-c1f5598e001f";
+  for (const since of ["1798064367780", "1798064300000"])
+    writeFileSync(join(home, "hints", `${hostId}-${since}-2.hints`), "");
+  expect(look()).toEqual([{ hostId, address: "", files: 2, oldest: 1_798_064_300_000 }]);
+  rmSync(join(home, "hints"), { recursive: true });
+  expect(look).toThrow(NotThere);
+});
+
+describe("the log of clean-ups", () => {
+  const log = (at: string, what: string): string =>
+    `INFO  [main] 2026-12-23T${at},123 CompactionManager.java:512 - ${what}\n`;
+  function cleaned(): unknown {
+    const { ask, parse } = cleanupsProbe(siteWith({ logDirectory: root }));
+    const [program = "", ...words] = ask.kind === "run" ? ask.command.argv : [];
+    return parse(spawnSync(program, words, { encoding: "utf8" }).stdout);
+  }
+
+  it("is read on in the files that it was packed into since yesterday", () => {
+    const packed =
+      log("10:00:00", "Finished Cleanup for shop.orders successfully") +
+      log("10:00:01", "No sstables to CLEANUP for shop.carts");
+    writeFileSync(join(root, "system.log"), log("11:00:00", "Finished Cleanup for shop.carts successfully"));
+    writeFileSync(join(root, "system.log.2026-12-23.0.zip"), gzipSync(packed));
+    writeFileSync(
+      join(root, "system.log.2026-12-20.0.zip"),
+      gzipSync(log("12:00:00", "Finished Cleanup for shop.old successfully")),
+    );
+    utimesSync(join(root, "system.log.2026-12-20.0.zip"), 1_700_000_000, 1_700_000_000);
+    expect(cleaned()).toEqual(
+      new Map([
+        ["shop.carts", "2026-12-23T11:00:00,123"],
+        ["shop.orders", "2026-12-23T10:00:00,123"],
+      ]),
+    );
+  });
+
+  it("bars a clean-up where it cannot be read: nothing else tells that one is over", () => {
+    expect(cleaned).toThrow(NotThere);
+  });
+});
+
+describe("the start of a replacement", () => {
+  /** Its own script, where `systemctl show` says one after the other, and the last for ever. */
+  function start(port: number, ...states: readonly string[]): number | null {
+    const fakes = join(root, "fakes");
+    mkdirSync(fakes, { recursive: true });
+    writeFileSync(join(root, "states"), states.map((state) => `${state}\n`).join(""));
+    const systemctl = `#!/bin/sh
+[ "$1" = show ] || exit 0
+sed -n 1p ${root}/states | tr ' ' '\\n'
+[ "$(wc -l <${root}/states)" = 1 ] || sed -i 1d ${root}/states\n`;
+    writeFileSync(join(fakes, "systemctl"), systemctl, { mode: 0o755 });
+    const members = recorded.map((one) => ({
+      ...one,
+      site: { ...one.site, settings: { ...one.site.settings, port } },
+    }));
+    const effect = replaceNode.plan(snapshotCassandra(members), "cs3").steps.at(-1)?.effect;
+    const argv = effect?.kind === "run" ? effect.command.argv : [];
+    const [program = "", ...words] = argv.map((word) => word.replaceAll("/run/systemd/system", `${root}/units`));
+    const env = { PATH: `${fakes}:${process.env["PATH"] ?? ""}` };
+    return spawnSync(program, words, { env, stdio: "ignore", timeout: 60_000 }).status;
+  }
+  const running = "SubState=running ActiveEnterTimestampMonotonic=7";
+
+  it("is over when it takes clients", async () => {
+    const server = createServer().listen(0, "127.0.0.1");
+    await new Promise((done) => server.once("listening", done));
+    expect(start((server.address() as AddressInfo).port, running)).toBe(0);
+    server.close();
+  });
+
+  it("has failed when its process is gone, though its unit stays active, or when it was started once more", () => {
+    expect(start(1, running, "SubState=exited ActiveEnterTimestampMonotonic=7")).toBe(1);
+    expect(start(1, running, "SubState=running ActiveEnterTimestampMonotonic=9")).toBe(1);
+  });
+});

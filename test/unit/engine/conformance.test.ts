@@ -1,0 +1,150 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { describe, expect, it } from "vitest";
+import { explainedBy, worstFirst } from "../../../contract/logic/findings";
+import type { Step } from "../../../main/engine/engine";
+import { engines, hostEngine } from "../../../main/engine/registry";
+import { NotThere, ParseError } from "../../../main/probe/probe";
+import { siteOf } from "../../../main/monitor/gather";
+import { chooseLength } from "../../../tools/setup/property-runs";
+import { casesOf, neutralRoot, readCase, readExpected, readResponse, replay, writeExpected } from "../../../tools/record/case";
+import { casesRoot, readSections } from "../../../tools/record/case-file";
+import { assessCase, judge, type Judged } from "../../../tools/record/judged";
+
+const needed = ["healthy", "one-node-silent", "refused", "garbled"];
+/** Writes what the engines say now as the expectation, to be read before it is kept: `EVENKEEL_EXPECT=write`. */
+const writes = process.env.EVENKEEL_EXPECT === "write";
+
+/** Findings and recoveries that no recording shows, each with the reason. */
+function notRecorded(engine: string): Readonly<Record<string, string>> {
+  const file = join(casesRoot, engine, "not-recorded.json");
+  return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Record<string, string>) : {};
+}
+
+describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine })))("$id", ({ id, engine }) => {
+  const names = casesOf(id);
+
+  it("has the cases every engine needs", () => {
+    expect(needed.filter((name) => !names.includes(name))).toEqual([]);
+  });
+
+  it.each(names)("%s is judged as expected", (name) => {
+    const judged = engine.open((opened) => judge(opened, name));
+    // What says the same is left as it stands, so that a difference is one to be read.
+    if (writes && !isDeepStrictEqual(JSON.parse(JSON.stringify(judged)), expected(id, name)))
+      writeExpected(id, name, judged);
+    expect(expected(id, name), `npm run record ${id} ${name} writes the expectation`).not.toBeNull();
+    expect(JSON.parse(JSON.stringify(judged))).toEqual(expected(id, name));
+  });
+
+  it.each(names)("%s loses no finding where one explains another: all are shown or stand under one that is", (name) => {
+    const { findings } = engine.open((opened) => assessCase(opened, name));
+    const told = new Set(worstFirst(findings).flatMap((one) => [one, ...explainedBy(one, findings)]));
+    expect(findings.filter((one) => !told.has(one))).toEqual([]);
+  });
+
+  it.each(names)("%s names no folder of the machine it was recorded on", (name) => {
+    const paths = [...readSections(id, name).values()]
+      // The pattern is quadratic in the length of a word, so it runs only on files that can match.
+      .filter((text) => text.includes("/node_modules/"))
+      .flatMap((text) => text.match(/[^\s"'=]*\/node_modules\//g) ?? []);
+    expect(paths.filter((path) => !path.startsWith(neutralRoot))).toEqual([]);
+  });
+
+  it("is green on nothing but a healthy recording", () => {
+    const green = names.filter((name) => (expected(id, name)?.level ?? "") === "ok");
+    expect(green.filter((name) => !name.startsWith("healthy") && !name.startsWith("after-"))).toEqual([]);
+  });
+
+  it("has a case for every finding and every recovery, or says why not", () => {
+    const seen = new Set<string>();
+    for (const name of names) {
+      const judged = expected(id, name);
+      for (const { code } of judged?.findings ?? []) seen.add(code);
+      for (const [action, targets] of Object.entries(judged?.recoveries ?? {}))
+        if (targets["*"] === undefined && Object.values(targets).some((objections) => objections.length === 0))
+          seen.add(action);
+    }
+    const excused = notRecorded(id);
+    const all = [...engine.findings, ...engine.recoveries];
+    expect(all.filter((code) => !seen.has(code) && excused[code] === undefined)).toEqual([]);
+    // An excuse that is no longer needed must go.
+    expect(Object.keys(excused).filter((code) => seen.has(code))).toEqual([]);
+  });
+
+  it.each(names)("%s: no step of a plan is taken for done by what must be so before it", (name) => {
+    const judgedBefore = engine.open((opened) => {
+      const snapshot = opened.snapshot(replay(opened, name));
+      return opened.recoveries.flatMap((recovery) =>
+        recovery.objections(snapshot).length > 0
+          ? []
+          : recovery
+              .targets(snapshot)
+              .filter(({ objections }) => objections.length === 0)
+              .flatMap(({ target }) => recovery.plan(snapshot, target).steps)
+              .flatMap((step) => [
+                ...(leavesSomething(step) ? [step] : []),
+                // What leaves nothing to see, such as the end of a pause, is always sent.
+                ...(step.undo.kind === "by" && step.undo.postconditions.length > 0 ? [step.undo] : []),
+              ])
+              .filter(({ preconditions, postconditions }) => {
+                const before = new Set(preconditions.map((claim) => JSON.stringify(claim)));
+                return postconditions.every((claim) => before.has(JSON.stringify(claim)));
+              })
+              .map(({ title }) => title.code),
+      );
+    });
+    expect(judgedBefore).toEqual([]);
+  });
+
+  it("reads every recording cut short at any place without a fault of its own", () => {
+    let recordings = 0;
+    for (const name of names) {
+      for (const { member, probes } of readCase(id, name).members) {
+        engine.open((opened) => {
+          for (const [probe, { parse }] of Object.entries(opened.probes(siteOf(opened, member)))) {
+            if (probes[probe] === undefined || probes[probe].reason !== undefined) continue;
+            const raw = readResponse(id, name, member.member, probe);
+            for (const at of cuts(raw.length, (recordings += 1))) parseSafely(parse, raw.slice(0, at));
+          }
+        });
+      }
+    }
+  });
+});
+
+/** What leaves nothing to take back may leave nothing to see. */
+function leavesSomething({ changes, undo }: Step): boolean {
+  return changes && undo.kind !== "needless";
+}
+
+function expected(engine: string, name: string): Judged | null {
+  return readExpected(engine, name) as Judged | null;
+}
+
+const cutsPerRecording = chooseLength({ short: 16, long: 200 });
+
+/** Evenly spaced offsets. Recordings of one probe are much alike, so `shift` makes each start at a different offset. */
+function cuts(length: number, shift: number): readonly number[] {
+  const step = Math.max(1, Math.floor(length / cutsPerRecording));
+  const first = (shift * 7_919) % step;
+  return [0, ...Array.from({ length: Math.ceil(length / step) }, (_, at) => first + at * step)];
+}
+
+function parseSafely(parse: (text: string) => unknown, text: string): void {
+  // Most cuts throw, and collecting their stack traces costs as much as parsing them.
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    parse(text);
+  } catch (error) {
+    if (error instanceof ParseError || error instanceof NotThere) return;
+    // A real fault: parse again to throw it with its stack trace.
+    Error.stackTraceLimit = stackTraceLimit;
+    parse(text);
+    throw error;
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}

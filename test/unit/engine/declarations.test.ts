@@ -1,0 +1,44 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { engines } from "../../../main/engine/registry";
+import { listVersionBlockers } from "../../../main/engine/shared/versions";
+import { casesOf, replay } from "../../../tools/record/case";
+import { assessMembers } from "../../../tools/record/judged";
+
+const manual = readFileSync(new URL("../../../docs/discovery.md", import.meta.url), "utf8");
+
+describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ engine }) => {
+  it("declares the versions that the manual lists", () => {
+    const products = engine.open(({ versions }) => Object.entries(versions?.products ?? {}));
+    expect(products).not.toEqual([]);
+    for (const [product, { reads, recovers }] of products)
+      expect(manual).toMatch(new RegExp(`\\| ${product} +\\| ${reads.join(" to ")} +\\|.*${recovers.join(" to ")}`));
+  });
+
+  it("reads a supported version from a recorded cluster", () => {
+    const isRead = engine.open((opened) =>
+      ["healthy", ...casesOf(engine.id)].some(
+        (name) =>
+          opened.versions && listVersionBlockers(opened.versions, opened.snapshot(replay(opened, name))).length === 0,
+      ),
+    );
+    expect(isRead).toBe(true);
+  });
+
+  it("reports a member that is not monitored, and is not green without any one member", () => {
+    engine.open((opened) => {
+      const codes = opened.health.filter(({ findsUnmonitored }) => findsUnmonitored).map(({ code }) => code);
+      const members = replay(opened, "healthy");
+      const assessments = members.map((omitted) => ({
+        omitted: omitted.site.member,
+        ...assessMembers(
+          opened,
+          "healthy",
+          members.filter((member) => member !== omitted),
+        ),
+      }));
+      expect(assessments.some(({ findings }) => findings.some(({ code }) => codes.includes(code)))).toBe(true);
+      expect(assessments.filter(({ level }) => level === "ok").map(({ omitted }) => omitted)).toEqual([]);
+    });
+  });
+});

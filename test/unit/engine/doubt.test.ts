@@ -1,0 +1,46 @@
+import { expect, it } from "vitest";
+import { sentence } from "../../../contract/i18n/message";
+import { engines } from "../../../main/engine/registry";
+import type { Reading } from "../../../main/probe/probe";
+import { replay } from "../../../tools/record/case";
+
+/** What a recording offers of an action, with one reading of one member that fails, or all of them where none is named. */
+function offeredWithout(engineId: string, name: string, action: string, member = "", probe = ""): readonly string[] {
+  const engine = engines.find(({ id }) => id === engineId);
+  if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
+  return engine.open((opened) => {
+    const members = replay(opened, name).map((one) => {
+      if (one.site.member !== member) return one;
+      const reason = sentence("ssh/deadline", { node: one.site.node, deadlineMs: 5_000 });
+      const readings = Object.entries<Reading<unknown>>(one.readings).map(([name, reading]) => [
+        name,
+        probe === "" || name === probe ? { kind: "failed", reason, evidence: reading.evidence } : reading,
+      ]);
+      const reachability = probe === "" ? { state: "unreachable", reason, since: 0 } : one.reachability;
+      return { ...one, reachability, readings: Object.fromEntries(readings) as typeof one.readings } as typeof one;
+    });
+    const snapshot = opened.snapshot(members);
+    const recovery = opened.recoveries.find((one) => one.action === `${engineId}/${action}`);
+    if (recovery === undefined || recovery.objections(snapshot).length > 0) return [];
+    return recovery.targets(snapshot).flatMap(({ target, objections }) => (objections.length > 0 ? [] : [target]));
+  });
+}
+
+it.each([
+  // It may hold the only copy that is left of what would be given up.
+  ["redis-cluster", "master-killed", "r5", "nodes", "give-up-lost-slots", "r1"],
+  ["redis-cluster", "master-killed", "r5", "", "give-up-lost-slots", "r1"],
+  // It may be a master with slots, which hands its shard over first.
+  ["redis-cluster", "master-back", "r2", "nodes", "restart-node", "r2"],
+  // It may be the primary whose data count, and the other one's rows would be thrown away for it.
+  ["postgresql", "two-primaries", "pg-1", "state", "rewind-to-primary", "pg-3"],
+  ["postgresql", "two-primaries", "pg-2", "state", "rebuild-from-primary", "pg-3"],
+  // Its server may take writes beside the leader, and would lose them.
+  ["patroni", "split-view", "t2", "postmaster", "restart-patroni", "t2"],
+] as const)(
+  "%s, %s: what is not read of %s (%j) is no reason to offer %s of %s",
+  (engine, name, member, probe, action, target) => {
+    expect(offeredWithout(engine, name, action)).not.toContain(target);
+    expect(offeredWithout(engine, name, action, member, probe)).not.toContain(target);
+  },
+);

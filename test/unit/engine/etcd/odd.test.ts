@@ -1,0 +1,61 @@
+import { describe, expect, it } from "vitest";
+import type { Assessment } from "../../../../contract/model/assessment";
+import { assessAltered, offered } from "../../../support/altered";
+import type { Alter } from "../../../../tools/record/case";
+
+const withHash =
+  (hashes: Readonly<Record<string, number>>): Alter =>
+  (raw, probe, member) =>
+    probe === "hash" && member in hashes ? raw.replace(/"hash":\d+/, `"hash":${hashes[member] ?? 0}`) : raw;
+
+/** Which member is said to be odd among those whose keys differ. */
+const oddIn = ({ findings }: Assessment): readonly unknown[] =>
+  findings.filter(({ code }) => code === "etcd/KeysDiffer").map(({ facts }) => [facts["who"], facts["odd"]]);
+
+const heirs = (said: Assessment): readonly string[] =>
+  offered(said).filter((one) => one.startsWith("etcd/move-leader"));
+
+describe("members whose keys differ", () => {
+  it("are told apart where most agree, and the odd one is not made the leader", () => {
+    const healthy = heirs(assessAltered("etcd", "healthy", (raw) => raw));
+    expect(healthy).toHaveLength(2);
+    expect(healthy).toContain("etcd/move-leader e1");
+    const one = assessAltered("etcd", "healthy", withHash({ e1: 77 }));
+    expect(oddIn(one)).toEqual([["etcd/keys.odd", "e1"]]);
+    expect(heirs(one)).toEqual(healthy.filter((heir) => heir !== "etcd/move-leader e1"));
+  });
+
+  it("are not told apart where no more than half agree", () => {
+    const all = assessAltered("etcd", "healthy", withHash({ e1: 77, e2: 78, e3: 79 }));
+    expect(oddIn(all)).toEqual([["etcd/keys.no-majority", ""]]);
+  });
+});
+
+it("a member with a CORRUPT alarm is not made the leader", () => {
+  const alarmed = assessAltered("etcd", "corrupt-alarm", (raw) => raw);
+  expect(heirs(alarmed)).toEqual(["etcd/move-leader e2", "etcd/move-leader e3"]);
+  const ofAnother = assessAltered("etcd", "corrupt-alarm", (raw, probe) =>
+    probe === "status" ? raw.replace("memberID:11894938512786373696", "memberID:12446895665881371052") : raw,
+  );
+  expect(heirs(ofAnother)).toHaveLength(1);
+});
+
+describe("a member that has applied what the others have", () => {
+  const at = (revisions: Readonly<Record<string, number>>): Assessment =>
+    assessAltered("etcd", "healthy", (raw, probe, member) =>
+      probe === "status" ? raw.replace(/"revision":"\d+"/, `"revision":"${revisions[member] ?? 900_000}"`) : raw,
+    );
+  const found = ({ findings }: Assessment): readonly unknown[] =>
+    findings.filter(({ code }) => code === "etcd/RevisionsDiffer").map(({ level, facts }) => [level, facts["odd"]]);
+
+  it("and stands at another revision is damaged, whatever its index says, and is not made the leader", () => {
+    const damaged = at({ e1: 200_000 });
+    expect(found(damaged)).toEqual([["critical", "e1"]]);
+    expect(heirs(damaged)).not.toContain("etcd/move-leader e1");
+    expect(found(at({ e1: 200_000, e2: 500_000 }))).toEqual([["critical", ""]]);
+  });
+
+  it("and was read some writes earlier is not", () => {
+    expect(found(at({ e1: 899_980 }))).toEqual([]);
+  });
+});

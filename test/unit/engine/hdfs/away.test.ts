@@ -1,0 +1,44 @@
+import { describe, expect, it } from "vitest";
+import type { Assessment } from "../../../../contract/model/assessment";
+import { hdfs } from "../../../../main/engine/hdfs";
+import { replay, type Alter } from "../../../../tools/record/case";
+import { assessCase, assessMembers } from "../../../../tools/record/judged";
+
+const replicas = ({ tolerances }: Assessment): number | null | undefined => tolerances[2]?.has;
+const objectionsToRestart = ({ recoveries }: Assessment): readonly string[] | undefined =>
+  recoveries
+    .find(({ action }) => action === "hdfs/restart-daemon")
+    ?.targets.find(({ target }) => target === "h1:datanode")
+    ?.objections.map(({ code }) => code);
+
+it("counts no replica as lost when a DataNode that was emptied is switched off", () => {
+  const seen = hdfs.open((opened) => {
+    const killed = replay(opened, "datanode-killed").find(({ site }) => site.member === "h3:datanode")!;
+    const members = replay(opened, "after-emptying").map((one) => (one.site.member === "h3:datanode" ? killed : one));
+    return assessMembers(opened, "changed", members);
+  });
+  expect([seen.level, replicas(seen), objectionsToRestart(seen)]).toEqual(["ok", 2, []]);
+});
+
+describe("a dead DataNode while no block is counted as short", () => {
+  /** On the lab it is dead after 12 s. */
+  const dead = (silentSeconds: number, state = "In Service"): Assessment => {
+    const node = { lastContact: silentSeconds, adminState: state, xferaddr: "198.18.1.74:9866" };
+    const listed = JSON.stringify(JSON.stringify({ "h4:9866": node }));
+    const alter: Alter = (raw) => raw.replace('"DeadNodes" : "{}"', `"DeadNodes" : ${listed}`);
+    return hdfs.open((opened) => assessCase(opened, "healthy-uneven", alter));
+  };
+
+  it("may still have its replicas counted, until the NameNode's next look", () => {
+    expect([replicas(dead(14)), objectionsToRestart(dead(14))]).toEqual([2, ["hdfs/blocks-not-whole"]]);
+  });
+
+  it("bars nothing once its blocks have been copied", () => {
+    expect([replicas(dead(3_600)), objectionsToRestart(dead(3_600))]).toEqual([3, []]);
+  });
+
+  it("is missed for as long as it is in maintenance, where nothing is copied for it", () => {
+    const seen = dead(3_600, "In Maintenance");
+    expect([replicas(seen), objectionsToRestart(seen)]).toEqual([2, ["hdfs/blocks-not-whole"]]);
+  });
+});

@@ -1,0 +1,75 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { hdfs } from "../../../../main/engine/hdfs";
+import { mostRounds, rounds } from "../../../../main/engine/hdfs/balancer-process";
+import { movesAmong } from "../../../../main/engine/hdfs/fullness";
+import type { Alter } from "../../../../tools/record/case";
+import { assessCase } from "../../../../tools/record/judged";
+
+const moves = (...stores: readonly (readonly [usedBytes: number, capacityBytes?: number])[]): readonly string[] =>
+  movesAmong(
+    stores.map(([usedBytes, capacityBytes = 100], at) => ({ member: `d${at}`, usedBytes, capacityBytes, blocks: 1 })),
+    10,
+  ).map(({ from, to, bytes }) => `${from.member} ${to.member} ${bytes}`);
+const seen = (name: string, alter?: Alter) => hdfs.open((opened) => assessCase(opened, name, alter));
+
+it("moves nothing within ten points of the mean, whatever the sizes", () => {
+  expect(moves([60], [50], [40])).toEqual([]);
+  expect(moves([500, 1_000], [50])).toEqual([]);
+  expect(moves()).toEqual([]);
+});
+
+it("moves no more than brings each within ten points", () => {
+  expect(moves([90], [30], [30])).toEqual(["d0 d1 20", "d0 d2 10"]);
+});
+
+it("fills a new DataNode though no other is too full, and takes none below the mean for it", () => {
+  expect(moves([40], [40], [40], [40], [0])).toEqual(["d0 d4 8", "d1 d4 8", "d2 d4 6"]);
+});
+
+it("previews both balancers with a button that is offered", () => {
+  const { balances, recoveries } = seen("healthy-uneven");
+  const plans = balances.flatMap(({ plan }) => plan ?? []);
+  expect(plans.map(({ action }) => action)).toEqual(["hdfs/start-balancer", "hdfs/start-disk-balancer"]);
+  for (const { action, target, skewBefore, skewAfter } of plans) {
+    expect(skewAfter).toBeLessThan(skewBefore);
+    expect(recoveries.find((one) => one.action === action)?.targets).toContainEqual({ target, objections: [] });
+  }
+});
+
+it("does not hold an SSD against a disk", () => {
+  const { balances } = seen("healthy-uneven", (raw, probe, member) =>
+    probe === "dataNode" && member === "h3:datanode" ? raw.replace(/(storageType\\":\\")DISK/, "$1SSD") : raw,
+  );
+  expect(balances.find(({ measure }) => measure === "hdfs/balance.volumes")?.plan).toBeNull();
+});
+
+it("starts no balancer while blocks lack replicas", () => {
+  const { recoveries } = seen("healthy-uneven", (raw) => raw.replace(/("UnderReplicatedBlocks" : )0/g, "$13"));
+  expect(recoveries.find(({ action }) => action === "hdfs/start-balancer")?.objections).toMatchObject([
+    { code: "hdfs/blocks-not-whole" },
+  ]);
+});
+
+it("tells whether the blocks of a DataNode that stops would find a host, and room", () => {
+  const outcome = (name: string, alter?: Alter) =>
+    seen(name, alter).ifGone.find(({ member }) => member === "h3:datanode")?.outcome;
+  expect(outcome("healthy")).toMatchObject({ code: "hdfs/gone.no-host", facts: { count: 7 } });
+  expect(outcome("healthy-two-replicas")?.code).toBe("hdfs/gone.copied");
+  expect(outcome("healthy-two-replicas", (raw) => raw.replace(/(\\"remaining\\":)\d+/g, "$11"))?.code).toBe(
+    "hdfs/gone.no-room",
+  );
+});
+
+it("does not start a balancer again for ever that dies after each round", { timeout: 120_000 }, () => {
+  const cwd = mkdtempSync(join(tmpdir(), "hdfs-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const dies = `printf . >>starts
+echo "Dec 25, 2026, 1:04:39 AM          0                 2 MB            31.41 MB               2 MB                  2  hdfs://lab"
+echo "Metrics source Balancer-BP-1179706568-127.0.0.1-1798158863341 already exists!"; exit 255`;
+  spawnSync("/bin/sh", ["-c", rounds, "sh", "", "log", "/bin/sh", "-c", dies], { cwd, timeout: 100_000 });
+  expect(readFileSync(join(cwd, "starts"), "utf8")).toHaveLength(mostRounds);
+});

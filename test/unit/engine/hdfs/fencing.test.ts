@@ -1,0 +1,81 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { hdfs } from "../../../../main/engine/hdfs";
+import { fencingProbe } from "../../../../main/engine/hdfs/fencing";
+import { hdfsSettings } from "../../../../main/engine/hdfs/settings";
+import { siteOf } from "../../../../main/monitor/gather";
+import { readCase } from "../../../../tools/record/case";
+import { assessCase } from "../../../../tools/record/judged";
+
+/** What the probe's script prints of these two files, by a shell that can start no program, and what is made of that. */
+function read(hdfsSite: string, coreSite = "") {
+  const folder = mkdtempSync(join(tmpdir(), "hdfs-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "hdfs-site.xml"), `<configuration>${hdfsSite}</configuration>`);
+  writeFileSync(join(folder, "core-site.xml"), `<configuration>${coreSite}</configuration>`);
+  const { member } = readCase("hdfs", "healthy").members.find((one) => one.member.member === "h1:namenode")!;
+  const settings = { ...member.settings, configurationDirectory: folder };
+  const { ask, parse } = fencingProbe(siteOf({ settings: hdfsSettings }, { ...member, settings }));
+  const text = execFileSync("/bin/sh", ["-c", ask.kind === "read" ? ask.script : ""], {
+    encoding: "utf8",
+    env: { PATH: folder },
+  });
+  return { text, ...parse(text) };
+}
+
+const property = (name: string, value: string): string =>
+  `<property>\n<name>${name}</name><value>${value}</value></property> `;
+const methods = (value: string): string => property("dfs.ha.fencing.methods", value);
+
+it("takes no arguments of a fencing command off the host, which may be passwords", () => {
+  const told = read(
+    methods("sshfence\nshell(/sbin/fence_ipmilan -l admin -p hunter2 $(cat /x) )\nshell(/bin/true)") +
+      property("dfs.ha.automatic-failover.enabled", "true"),
+  );
+  expect(told.text).not.toMatch(/hunter2|admin/);
+  expect(told).toMatchObject({
+    isAutomatic: true,
+    methods: ["sshfence", "shell(/sbin/fence_ipmilan ...)", "shell(/bin/true)"],
+  });
+  expect(read(methods("shell(/sbin/fence -p hunter2)")).methods).toEqual(["shell(/sbin/fence ...)"]);
+});
+
+it("reads fencing from core-site.xml where hdfs-site.xml has none, and takes nothing else of it off the host", () => {
+  const secret = property("fs.s3a.secret.key", "hunter2");
+  const core = `${secret}${methods("sshfence\nshell(/sbin/fence -p hunter2)")}${secret}<!-- hunter2\n${methods("old")} -->${property("dfs.namenode.handler.count", "64")}`;
+  const told = read("", core);
+  expect(told.text).not.toContain("hunter2");
+  expect(told).toMatchObject({ methods: ["sshfence", "shell(/sbin/fence ...)"], handlers: 64 });
+  expect(read(methods("sshfence"), core).methods).toEqual(["sshfence"]);
+});
+
+const unlisted = (from: string | RegExp, to: string) =>
+  hdfs.open((opened) =>
+    assessCase(opened, "fencing-key-not-listed", (raw, probe) => (probe === "fencing" ? raw.replace(from, to) : raw)),
+  );
+
+it("counts on no takeover by sshfence alone where the other host does not list its key", () => {
+  const { findings, tolerances } = unlisted("\nshell(/bin/true)", "");
+  expect(findings).toMatchObject([
+    { code: "hdfs/FencingKeyNotListed", level: "degraded" },
+    // The other way round the key is listed.
+    { code: "hdfs/FencingNeedsHost", level: "watch" },
+  ]);
+  expect(tolerances[0]?.tolerates).toBe(0);
+});
+
+it.each([
+  ["sshd asks a command for keys", /^/, "source command\n"],
+  ["sshd keeps keys elsewhere", /^/, "source /etc/ssh/keys/%u\n"],
+  ["the home is closed to this login", "home seen\n", ""],
+  ["there is no .pub file", /^public .*\n/m, ""],
+  ["it logs in as somebody else", "sshfence", "sshfence(root:22)"],
+])("does not know whether the key is taken where %s", (_, from, to) => {
+  const { findings, members } = unlisted(from, to);
+  const figures = members.find(({ member }) => member === "h2:namenode")?.figures;
+  expect(findings).toEqual([]);
+  expect(figures?.find(({ name }) => name === "hdfs/figure.fencingKey")?.figure.state).toBe("missing");
+});

@@ -1,0 +1,394 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import type { Engine, MemberReadings, Step } from "../../../../main/engine/engine";
+import { hdfsHealth } from "../../../../main/engine/hdfs/health";
+import { hdfsIfGone } from "../../../../main/engine/hdfs/if-gone";
+import type { NameNodeView } from "../../../../main/engine/hdfs/name-node";
+import { hdfsProbes, parseImage, type HdfsProbes } from "../../../../main/engine/hdfs/probes";
+import { bootstrapStandby } from "../../../../main/engine/hdfs/recovery/bootstrap";
+import { makeActive } from "../../../../main/engine/hdfs/recovery/by-hand";
+import { hdfsJudges } from "../../../../main/engine/hdfs/recovery/conditions";
+import { emptyDataNode, returnDataNode } from "../../../../main/engine/hdfs/recovery/decommission";
+import { failover } from "../../../../main/engine/hdfs/recovery/failover";
+import { restartDaemon } from "../../../../main/engine/hdfs/recovery/restart";
+import { hdfsSettings } from "../../../../main/engine/hdfs/settings";
+import { journalsInSync, snapshotHdfs, type HdfsSnapshot } from "../../../../main/engine/hdfs/snapshot";
+import { hdfsTolerance } from "../../../../main/engine/hdfs/tolerance";
+import { NotThere } from "../../../../main/probe/probe";
+import { replay } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof hdfsSettings, HdfsProbes>[];
+
+const parts = { id: "hdfs", settings: hdfsSettings, probes: hdfsProbes };
+const recorded = (name: string): Members =>
+  replay(parts as unknown as Engine<typeof hdfsSettings, HdfsProbes, unknown>, name);
+const without = (...names: readonly string[]): Members =>
+  recorded("healthy").filter(({ site }) => !names.includes(site.member));
+
+/** The healthy recording, with something changed in what both NameNodes tell. */
+function told(change: (view: NameNodeView) => Partial<NameNodeView>): HdfsSnapshot {
+  return snapshotHdfs(
+    recorded("healthy").map((one): Members[number] => {
+      const { nameNode } = one.readings;
+      if (nameNode?.kind !== "value") return one;
+      const value = { ...nameNode.value, ...change(nameNode.value) };
+      return { ...one, readings: { ...one.readings, nameNode: { ...nameNode, value } } };
+    }),
+  );
+}
+
+function found(snapshot: HdfsSnapshot): readonly string[] {
+  return hdfsHealth.flatMap((rule) =>
+    rule.find(snapshot).map((one) => [rule.code, one.cannotTell?.code].filter((code) => code !== undefined).join(" ")),
+  );
+}
+
+describe("a DataNode that is silent and not yet dead", () => {
+  const silent = (silentMs: number): HdfsSnapshot =>
+    told(({ dataNodes }) => ({
+      dataNodes: dataNodes.map((one) => (one.name === "h3:9866" ? { ...one, silentMs } : one)),
+    }));
+  const offered = (snapshot: HdfsSnapshot): readonly string[] =>
+    restartDaemon
+      .targets(snapshot)
+      .flatMap(({ target, objections }) => (target.endsWith("datanode") && objections.length === 0 ? [target] : []));
+
+  it("keeps the others, which may hold the last replicas, from being restarted", () => {
+    expect(offered(silent(1_000))).toEqual(["h1:datanode", "h2:datanode", "h3:datanode"]);
+    expect(offered(silent(15_000))).toEqual([]);
+  });
+
+  it("is not shown to be back", () => {
+    const heard = hdfsJudges["hdfs/holds.heard"];
+    expect(heard?.(silent(1_000), { member: "h3:datanode" })).toBeNull();
+    expect(heard?.(silent(15_000), { member: "h3:datanode" })?.code).toBe("hdfs/not-heard");
+  });
+});
+
+it("tells of a DataNode that runs for long and that no NameNode has taken", () => {
+  const members = recorded("healthy").map((one): Members[number] => {
+    const { dataNode } = one.readings;
+    if (dataNode === undefined || one.site.member !== "h3:datanode") return one;
+    const reason = { code: "hdfs/not-registered", facts: {} } as const;
+    const waiting: typeof dataNode = { kind: "not-there", reason, evidence: dataNode.evidence };
+    const { liveness } = one.readings;
+    if (liveness.kind !== "value" || liveness.value.kind !== "running") throw new Error("it ran when it was recorded");
+    const old = { ...liveness, value: { ...liveness.value, ageMs: 600_000 } };
+    return { ...one, readings: { ...one.readings, dataNode: waiting, liveness: old } };
+  });
+  expect(found(snapshotHdfs(members))).toEqual(["hdfs/StillStarting"]);
+});
+
+it("hands no role over between NameNodes whose hosts may not reach each other, as a DataNode beside one shows", () => {
+  const heardAgo = (silentMs: number): HdfsSnapshot =>
+    snapshotHdfs(
+      recorded("healthy").map((one): Members[number] => {
+        const { dataNode } = one.readings;
+        if (dataNode?.kind !== "value" || one.site.member !== "h2:datanode") return one;
+        const nameNodes = dataNode.value.nameNodes.map((told) =>
+          told.address === "h1:8020" ? { ...told, silentMs } : told,
+        );
+        const readings = { ...one.readings, dataNode: { ...dataNode, value: { ...dataNode.value, nameNodes } } };
+        return { ...one, readings };
+      }),
+    );
+  const objections = (snapshot: HdfsSnapshot): readonly (readonly string[])[] =>
+    failover.targets(snapshot).map((one) => one.objections.map(({ code }) => code));
+  expect(objections(heardAgo(1_000))).toEqual([[]]);
+  expect(objections(heardAgo(15_000))).toEqual([["hdfs/unheard"]]);
+});
+
+describe("daemons that are not in the inventory", () => {
+  it("are named, since they may have been down when the hosts were searched", () => {
+    expect(found(snapshotHdfs(recorded("healthy")))).toEqual([]);
+    for (const name of ["h2:namenode", "h2:zkfc", "h2:journalnode"])
+      expect(found(snapshotHdfs(without(name))), name).toEqual(["hdfs/DaemonNotFound hdfs/not-found"]);
+  });
+
+  it("keep HDFS from being called without an active NameNode where one of them is", () => {
+    expect(found(snapshotHdfs(without("h1:namenode")))).toEqual([
+      "hdfs/NoActiveNameNode hdfs/not-all-seen",
+      "hdfs/DaemonNotFound hdfs/not-found",
+    ]);
+  });
+});
+
+describe("JournalNodes", () => {
+  it("are in sync right after a failover, when some still tell the epoch before", () => {
+    expect(journalsInSync(snapshotHdfs(recorded("leader-killed")))).toHaveLength(3);
+  });
+
+  it("that are gone are told of, and that too few are left", () => {
+    const gone = (...names: readonly string[]): readonly string[] =>
+      found(
+        snapshotHdfs(
+          recorded("healthy").map((one): Members[number] => {
+            const { journal, liveness } = one.readings;
+            if (!names.includes(one.site.member) || journal === undefined || liveness.kind !== "value") return one;
+            const reason = { code: "ssh/dial-refused", facts: {} } as const;
+            const readings = {
+              ...one.readings,
+              journal: { kind: "failed", reason, evidence: journal.evidence } as const,
+              liveness: { ...liveness, value: { kind: "not-running" } as const },
+            };
+            return { ...one, readings };
+          }),
+        ),
+      );
+    expect(gone("h2:journalnode")).toEqual(["hdfs/JournalNodeStopped"]);
+    expect(gone("h2:journalnode", "h3:journalnode")).toContain("hdfs/JournalQuorumLost");
+  });
+
+  it("that run and are not written to are told of", () => {
+    expect(found(told(() => ({ writtenJournals: 2 })))).toEqual(["hdfs/JournalNodesSkipped"]);
+    expect(found(told(() => ({ writtenJournals: 0 })))).toEqual([]);
+  });
+});
+
+it("counts what others have put on the disks as space that is used", () => {
+  const full = told(({ capacity }) => ({ capacity: { ...capacity, remainingBytes: capacity.totalBytes * 0.05 } }));
+  expect(found(full)).toEqual(["hdfs/SpaceShort"]);
+});
+
+describe("a DataNode that is emptied", () => {
+  const emptied = (state: string): HdfsSnapshot =>
+    told(({ dataNodes }) => ({
+      dataNodes: dataNodes.map((one) => (one.name === "h3:9866" ? { ...one, state, blocksToCopy: 7 } : one)),
+    }));
+
+  it("is told of with what is left to copy, until it is empty", () => {
+    expect(found(emptied("Decommission In Progress"))).toEqual(["hdfs/DataNodeEmptying"]);
+    expect(found(emptied("Decommissioned"))).toEqual([]);
+  });
+
+  it("can be taken back, by every way that it may stand in the list", () => {
+    const snapshot = emptied("Decommissioned");
+    expect(returnDataNode.targets(snapshot)).toEqual([{ target: "h3:datanode", objections: [] }]);
+    expect(listAfter(returnDataNode, snapshot, "h30\nh3\nh3:9866\nother\n")).toBe("h30\nother\n");
+    const handwritten = "# h3 was slow\nh3:9866 # bad disk\n\th3 \r\nh1 h3  h2 # h3\n\n";
+    expect(listAfter(returnDataNode, snapshot, handwritten)).toBe("# h3 was slow\nh1  h2 # h3\n\n");
+  });
+});
+
+it("writes a DataNode to be emptied on a line of its own, also behind a last line without an end", () => {
+  const snapshot = told(() => ({}));
+  expect(listAfter(emptyDataNode, snapshot, "")).toBe("h3:9866\n");
+  expect(listAfter(emptyDataNode, snapshot, "other")).toBe("other\nh3:9866\n");
+  expect(listAfter(emptyDataNode, snapshot, "other\n")).toBe("other\nh3:9866\n");
+});
+
+describe("the list of DataNodes to be emptied", () => {
+  const listing = (lines: string): HdfsSnapshot =>
+    snapshotHdfs(
+      recorded("healthy").map((one): Members[number] => {
+        const { excluded } = hdfsProbes(one.site);
+        if (excluded === undefined) return one;
+        const value = excluded.parse(lines);
+        return {
+          ...one,
+          readings: { ...one.readings, excluded: { kind: "value", value, evidence: one.readings.liveness.evidence } },
+        };
+      }),
+    );
+  const says = (condition: string, lines: string, others = ""): string | undefined =>
+    hdfsJudges[`hdfs/holds.${condition}`]?.(listing(lines), { member: "h1:namenode", name: "h3:9866", others })?.code;
+
+  it("is read as Hadoop reads it, with several names on a line and comments", () => {
+    expect(says("not-excluded", "line h1 h3:9866 # bad disk\n")).toBe("hdfs/in-list");
+    expect(says("excluded", "line h1 h3:9866 # bad disk\n")).toBeUndefined();
+    expect(says("not-excluded", "line # h3:9866 h3\nline h1 # h3\n")).toBeUndefined();
+  });
+
+  it("is not read anew when another name has gone from it or come to it", () => {
+    expect(says("others-kept", "line h1 h3 h2\n", "h1, h2")).toBeUndefined();
+    expect(says("others-kept", "", "h1, h2")).toBe("hdfs/others-changed");
+    expect(says("others-kept", "line h1\n")).toBe("hdfs/others-changed");
+    const { steps } = returnDataNode.plan(listing("line h1 h3\n"), "h3:datanode");
+    const othersKept = {
+      code: "hdfs/holds.others-kept",
+      facts: { member: "h1:namenode", name: "h3:9866", others: "h1" },
+    };
+    expect(steps.filter(({ effect }) => effect.kind === "hadoop")[0]?.preconditions).toContainEqual(othersKept);
+  });
+
+  it("is left as it was where there is no room for a new one", () => {
+    const noRoom = ["/bin/sh", "-c", 'ulimit -f 0; "$@" 2>/dev/null || true', "sh"];
+    for (const action of [emptyDataNode, returnDataNode])
+      expect(listAfter(action, listing(""), "h1\nh3\n", noRoom)).toBe("h1\nh3\n");
+  });
+});
+
+describe("a DataNode is emptied only where every NameNode is told", () => {
+  const objections = (members: Members): readonly string[] =>
+    emptyDataNode.objections(snapshotHdfs(members)).map(({ code }) => code);
+
+  it("so not where one is not in the inventory", () => {
+    expect(objections(without("h2:namenode"))).toEqual(["hdfs/DaemonNotFound"]);
+  });
+
+  it("and an observer is told like a standby", () => {
+    const observed = recorded("healthy").map((one): Members[number] => {
+      const { nameNode } = one.readings;
+      if (nameNode?.kind !== "value" || nameNode.value.state !== "standby") return one;
+      const value = { ...nameNode.value, state: "observer" };
+      return { ...one, readings: { ...one.readings, nameNode: { ...nameNode, value } } };
+    });
+    expect(objections(observed)).toEqual([]);
+  });
+});
+
+it("says that the end of a DataNode may lose blocks where each has one replica", () => {
+  const ends = (replication: number): readonly string[] => {
+    const members = recorded("healthy").map((one) => ({
+      ...one,
+      site: { ...one.site, settings: { ...one.site.settings, replication } },
+    }));
+    return hdfsIfGone(snapshotHdfs(members), new Set()).flatMap(({ member, level }) =>
+      member === "h3:datanode" ? [level] : [],
+    );
+  };
+  expect([ends(1), ends(2)]).toEqual([["critical"], ["ok"]]);
+});
+
+/** What the first step of the plan makes of the list of DataNodes to be emptied. */
+function listAfter(
+  action: typeof emptyDataNode,
+  snapshot: HdfsSnapshot,
+  before: string,
+  within: readonly string[] = [],
+): string {
+  const { excludeFile } = snapshot.nameNodes[0]!.site.settings;
+  const { effect } = action.plan(snapshot, "h3:datanode").steps[0]!;
+  if (effect.kind !== "run") throw new Error(`it does not write a file, but ${effect.kind}`);
+  const folder = mkdtempSync(join(tmpdir(), "hdfs-"));
+  try {
+    const file = join(folder, "exclude");
+    writeFileSync(file, before, { mode: 0o640 });
+    const [program, ...words] = [...within, ...effect.command.argv].map((word) => (word === excludeFile ? file : word));
+    execFileSync(program ?? "", words);
+    // The NameNode has to read it, by its group at times.
+    expect(statSync(file).mode & 0o777).toBe(0o640);
+    return readFileSync(file, "utf8");
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+it("raises no alarm for a DataNode that is switched off during its maintenance", () => {
+  const away = (state: string): readonly string[] =>
+    found(
+      told(({ dataNodes }) => ({
+        dataNodes: dataNodes.map((one, at) => (at === 0 ? { ...one, state, isDead: true, silentMs: 4_000_000 } : one)),
+      })),
+    );
+  expect(away("In Service")).toEqual(["hdfs/DataNodeDead"]);
+  expect(away("In Maintenance")).toEqual(["hdfs/DataNodeInMaintenance"]);
+});
+
+describe("failover controllers", () => {
+  /** The healthy recording, where the host of each of these is connected to no ZooKeeper. */
+  const cutOff = (gone: readonly string[], nameNodeAgeMs = 3_600_000): HdfsSnapshot =>
+    snapshotHdfs(
+      recorded("healthy").map((one): Members[number] => {
+        const { controller, liveness, nameNode } = one.readings;
+        if (nameNode !== undefined && liveness.kind === "value" && liveness.value.kind === "running") {
+          const aged = { ...liveness, value: { ...liveness.value, ageMs: nameNodeAgeMs } };
+          return { ...one, readings: { ...one.readings, liveness: aged } };
+        }
+        if (controller === undefined) return one;
+        const value = gone.includes(one.site.member) ? [] : ["198.18.1.71"];
+        const readings = {
+          ...one.readings,
+          zooKeepers: { kind: "value", value, evidence: controller.evidence } as const,
+        };
+        return { ...one, readings, previous: readings };
+      }),
+    );
+
+  it("that have lost ZooKeeper are told together, and nobody is counted on to take over", () => {
+    expect(found(cutOff([]))).toEqual([]);
+    const both = cutOff(["h1:zkfc", "h2:zkfc"]);
+    expect(found(both)).toEqual(["hdfs/NoZooKeeper"]);
+    expect(hdfsTolerance(both)[0]).toMatchObject({ has: 1, tolerates: 0 });
+    expect(failover.objections(both).map(({ code }) => code)).toEqual(["hdfs/no-session"]);
+  });
+
+  it("are given half a minute after the start of their NameNode, without which they take no part", () => {
+    expect(found(cutOff(["h1:zkfc", "h2:zkfc"], 10_000))).toEqual([]);
+  });
+});
+
+describe("NameNodes without failover controllers", () => {
+  const byHand = (states: Readonly<Record<string, string>>): HdfsSnapshot =>
+    snapshotHdfs(
+      recorded("healthy").map((one): Members[number] => {
+        const { nameNode, fencing, readiness } = one.readings;
+        if (nameNode?.kind !== "value" || fencing?.kind !== "value" || readiness?.kind !== "value") return one;
+        const state = states[one.site.node] ?? "standby";
+        const readings = {
+          ...one.readings,
+          nameNode: { ...nameNode, value: { ...nameNode.value, state } },
+          fencing: { ...fencing, value: { ...fencing.value, isAutomatic: false } },
+          readiness: { ...readiness, value: { state, notReady: null } },
+        };
+        return { ...one, readings };
+      }),
+    );
+  const methods = (steps: readonly Step[]): readonly string[] =>
+    steps.map(({ effect, node }) => `${node} ${effect.kind === "hadoop" ? effect.method : effect.kind}`);
+
+  it("are made active by a button where all stand by, and by none where one is active", () => {
+    const idle = byHand({});
+    expect(makeActive.objections(idle)).toEqual([]);
+    expect(methods(makeActive.plan(idle, "h2:namenode").steps)).toEqual(["h2 transitionToActive"]);
+    expect(makeActive.objections(byHand({ h1: "active" })).map(({ code }) => code)).toContain("hdfs/one-is-active");
+  });
+
+  it("hand over one after the other", () => {
+    const led = byHand({ h1: "active" });
+    expect(failover.objections(led)).toEqual([]);
+    expect(methods(failover.plan(led, "h2:namenode").steps)).toEqual([
+      "h1 transitionToStandby",
+      "h2 transitionToActive",
+    ]);
+  });
+});
+
+describe("a NameNode that is stopped and has no image of the file system", () => {
+  const lost = (hasImage: boolean): HdfsSnapshot =>
+    snapshotHdfs(
+      recorded("leader-killed").map((one): Members[number] => {
+        const { nameNode, liveness } = one.readings;
+        if (nameNode === undefined || nameNode.kind === "value") return one;
+        const settings = { ...one.site.settings, tool: "/usr/bin/hdfs", nameDirectories: "/data/1/name,/data/2/name" };
+        const image = { kind: "value", value: hasImage, evidence: liveness.evidence } as const;
+        return { ...one, site: { ...one.site, settings }, readings: { ...one.readings, image } };
+      }),
+    );
+
+  it("is told apart from one that only has to be started", () => {
+    expect(found(lost(true))).toEqual(["hdfs/NameNodeStopped"]);
+    expect(found(lost(false))).toEqual(["hdfs/NoImage"]);
+  });
+
+  it("is set up from the active one, and what another has is kept and warned of", () => {
+    const [target] = bootstrapStandby.targets(lost(false));
+    expect(target?.objections).toEqual([]);
+    const plans = [false, true].map((hasImage) => bootstrapStandby.plan(lost(hasImage), target?.target ?? ""));
+    expect(plans.map(({ warnings }) => warnings.map(({ code }) => code))).toEqual([[], ["hdfs/warning.has-image"]]);
+    const effect = plans[0]?.steps.at(-1)?.effect;
+    expect(effect?.kind === "run" ? effect.command.argv.slice(4) : []).toEqual([
+      ...["hdfs", "/etc/hadoop/conf", "/usr/bin/hdfs", "/data/1/name", "/data/2/name", "--"],
+      ...["systemctl", "start", "hadoop-hdfs-namenode.service"],
+    ]);
+  });
+
+  it("is looked at by its directories, and one that this login may not look into proves nothing", () => {
+    expect(parseImage("empty\nimage\n")).toBe(true);
+    expect(parseImage("empty\nempty\n")).toBe(false);
+    expect(() => parseImage("empty\nclosed\n")).toThrow(NotThere);
+  });
+});

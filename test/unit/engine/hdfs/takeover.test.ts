@@ -1,0 +1,163 @@
+import { describe, expect, it } from "vitest";
+import type { Assessment } from "../../../../contract/model/assessment";
+import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { hdfs } from "../../../../main/engine/hdfs";
+import type { Reading } from "../../../../main/probe/probe";
+import { replay, type Alter } from "../../../../tools/record/case";
+import { assessCase, assessMembers } from "../../../../tools/record/judged";
+
+const seen = (alter: Alter): Assessment => hdfs.open((opened) => assessCase(opened, "healthy-uneven", alter));
+/** What is found, and how many NameNodes may fail. */
+const told = ({ findings, tolerances }: Assessment): readonly unknown[] => [
+  ...new Set(findings.map(({ code }) => code)),
+  tolerances[0]?.tolerates,
+];
+
+describe("fencing", () => {
+  const withMethods = (methods: string, more = ""): readonly unknown[] =>
+    told(seen((raw, probe) => (probe === "fencing" ? more + raw.replace("sshfence\nshell(/bin/true)", methods) : raw)));
+  const keyGone = "absent /home/hdfs/.ssh/id_ecdsa\n";
+
+  it("by /bin/true is named as none, unless a method that works is tried before", () => {
+    expect(withMethods("shell(/bin/true)")).toEqual(["hdfs/NoFencing", 1]);
+    expect(withMethods("shell(true)\nsshfence")).toEqual(["hdfs/NoFencing", 1]);
+    expect(withMethods("sshfence\nshell(/bin/true)", keyGone)).toEqual(["hdfs/NoFencing", 1]);
+    expect(withMethods("shell(/sbin/fence ...)\nshell(/bin/true)")).toEqual([1]);
+  });
+
+  it("by sshfence alone lets nobody take over where its key is gone", () => {
+    expect(withMethods("sshfence")).toEqual(["hdfs/FencingNeedsHost", 1]);
+    expect(withMethods("sshfence", keyGone)).toEqual(["hdfs/FencingKeyMissing", 0]);
+  });
+});
+
+describe("the stop of the active NameNode's whole host", () => {
+  const ends = ({ ifGone, ifHostGone }: Assessment): readonly (string | undefined)[] =>
+    [ifGone, ifHostGone].map((all) => all.find(({ member }) => member === "h1:namenode")?.outcome.code);
+
+  it("is followed by nobody where sshfence is the only method, though the end of its process is", () => {
+    expect(ends(seen((raw) => raw))).toEqual(["hdfs/gone.heir", "hdfs/gone.heir"]);
+    expect(ends(seen((raw) => raw.replace("\nshell(/bin/true)", "")))).toEqual([
+      "hdfs/gone.heir",
+      "hdfs/gone.no-fencing",
+    ]);
+  });
+
+  it("is followed by nobody where it takes the quorum of ZooKeeper with it", () => {
+    const out = "This ZooKeeper instance is not currently serving requests";
+    expect(ends(seen((raw, probe) => (probe === "serves2" ? out : raw)))).toEqual([
+      "hdfs/gone.heir",
+      "hdfs/gone.no-election",
+    ]);
+  });
+});
+
+it("does not count on a standby that has stopped reading what the active NameNode writes", () => {
+  const behindFor = (ageMs: number): Assessment =>
+    seen((raw, _probe, member) =>
+      member === "h1:namenode"
+        ? raw.replace(/(LastAppliedOrWrittenTxId\\":\\")\d+/, "$19000")
+        : raw.replace(/("MillisSinceLastLoadedEdits" :) \d+/, `$1 ${ageMs}`),
+    );
+  expect(told(behindFor(180_000))).toEqual([1]);
+  expect(told(behindFor(900_000))).toEqual(["hdfs/StandbyBehind", 0]);
+});
+
+it("shows a lock in ZooKeeper that names another NameNode than the active one", () => {
+  const [first, second] = ["nn1", "nn2"].map((id) => Buffer.from(id).toString("hex"));
+  const { consistency } = seen((raw, probe) => (probe.startsWith("lock") ? raw.replace(first!, second!) : raw));
+  expect(consistency.witnesses.find(({ claim }) => claim === "hdfs/claim.lock")?.witnesses).toMatchObject([
+    { says: { value: "h1:namenode" } },
+    { says: { value: "h2:namenode" } },
+    { says: { value: "h2:namenode" } },
+  ]);
+});
+
+it("calls ZooKeeper lost only on proof: not where the link is slow, nor where sshd forbids the way", () => {
+  const failing = (reason: Sentence, probes = /^serves/): readonly unknown[] =>
+    hdfs.open((opened) => {
+      const members = replay(opened, "healthy-uneven").map((one) => {
+        const readings = Object.entries<Reading<unknown>>(one.readings).map(([name, reading]) => [
+          name,
+          probes.test(name) ? { kind: "failed", reason, evidence: reading.evidence } : reading,
+        ]);
+        return { ...one, readings: Object.fromEntries(readings) as typeof one.readings };
+      });
+      return told(assessMembers(opened, "changed", members));
+    });
+  const refused = (problem: string): Sentence =>
+    sentence("ssh/dial-refused", { node: "h1", target: "h2:2181", problem });
+  expect(failing(sentence("ssh/deadline", { node: "h1", deadlineMs: 2_000 }))).toEqual([1]);
+  expect(failing(sentence("ssh/deadline", { node: "h1", deadlineMs: 2_000 }), /^serves|^zooKeepers/)).toEqual([1]);
+  expect(failing(refused("open failed"))).toEqual([1]);
+  expect(failing(refused("Connection refused"))).toEqual(["hdfs/ZooKeeperQuorumLost", "hdfs/NoZooKeeper", 0]);
+});
+
+it("with Kerberos fails over by the command line, says whose ticket it takes, and tries that first", () => {
+  const planned = (tool: string) =>
+    hdfs.open((opened) => {
+      const members = replay(opened, "healthy").map((one) => ({
+        ...one,
+        site: { ...one.site, settings: { ...one.site.settings, kerberos: true, tool } },
+      }));
+      return opened.recoveries
+        .find(({ action }) => action === "hdfs/failover")!
+        .plan(opened.snapshot(members), "h2:namenode");
+    });
+  const { steps, warnings } = planned("hdfs");
+  expect(steps.map(({ effect }) => effect.kind === "run" && effect.command.argv.slice(2).join(" "))).toEqual([
+    "hdfs dfsadmin -fs hdfs://h2:8020 -safemode get",
+    "hdfs haadmin -ns lab -failover nn1 nn2",
+  ]);
+  expect(warnings[0]).toEqual({ code: "hdfs/warning.ticket", facts: { account: "hdfs", node: "h2" } });
+  expect(planned("").objections).toMatchObject([{ code: "hdfs/no-tool" }]);
+});
+
+describe("without automatic failover no standby is made active", () => {
+  const objections = ({ recoveries }: Assessment): readonly string[] | undefined =>
+    recoveries.find(({ action }) => action === "hdfs/make-active")?.objections.map(({ code }) => code);
+
+  it("beside a NameNode that hangs, and may wake as the active one", () => {
+    const byHand: Alter = (raw) =>
+      raw.replace('"State" : "active"', '"State" : "standby"').replace(/(failover.enabled\S*)true/, "$1false");
+    expect(objections(hdfs.open((opened) => assessCase(opened, "standby-hung", byHand)))).toEqual(["hdfs/may-wake"]);
+  });
+
+  it("and the active one does not give its role up then, which none could be given", () => {
+    const byHand: Alter = (raw) => raw.replace(/(failover.enabled\S*)true/, "$1false");
+    const { recoveries } = hdfs.open((opened) => assessCase(opened, "standby-hung", byHand));
+    expect(recoveries.find(({ action }) => action === "hdfs/failover")?.objections).toMatchObject([
+      { code: "hdfs/may-wake" },
+    ]);
+  });
+
+  it("beside a NameNode that is not watched", () => {
+    const alone = hdfs.open((opened) => {
+      const members = replay(opened, "both-standby").filter(({ site }) => site.member !== "h1:namenode");
+      return assessMembers(opened, "changed", members);
+    });
+    expect(objections(alone)).toEqual(["hdfs/not-all-seen"]);
+  });
+});
+
+describe("the DataNodes as witnesses of who is active", () => {
+  const said = ({ consistency }: Assessment): readonly unknown[] | undefined =>
+    consistency.witnesses[0]?.witnesses.flatMap(({ member, says }) =>
+      member === "h3:datanode" && says.state === "known" ? [says.value] : [],
+    );
+
+  it("name the one that answers them, and not one that was active when they last heard from it", () => {
+    expect(said(hdfs.open((opened) => assessCase(opened, "split-view")))).toEqual(["h2:namenode"]);
+  });
+
+  it("name the same one where they call it at a port of their own", () => {
+    const atServicePort = seen((raw, probe) => (probe === "dataNode" ? raw.replaceAll(":8020", ":8022") : raw));
+    expect(said(atServicePort)).toEqual(["h1:namenode"]);
+  });
+});
+
+it("cannot tell whether a standby takes over where its configuration is closed to the login", () => {
+  const { tolerances, ifGone } = seen((raw, probe) => (probe === "fencing" ? "closed\n" : raw));
+  expect(tolerances[0]).toMatchObject({ has: null, tolerates: null });
+  expect(ifGone.filter(({ level }) => level === "critical")).toEqual([]);
+});

@@ -1,0 +1,136 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import { lostWithFailed } from "../../../../main/engine/kafka/directories";
+import { onDiskProbe, parseOnDisk } from "../../../../main/engine/kafka/on-disk";
+import { kafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { renewDirectories } from "../../../../main/engine/kafka/recovery/renew-directories";
+import { kafkaSettings, type KafkaSite } from "../../../../main/engine/kafka/settings";
+import { serverIn, snapshotKafka, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
+import { numberOf } from "../../../../main/engine/shared/figure-of";
+import { assessAltered } from "../../../support/altered";
+import { replay, type Alter } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
+const parts = { id: "kafka", settings: kafkaSettings, probes: kafkaProbes };
+const failed = "/var/lib/kafka/b";
+
+/** What a broker tells of a directory that it has given up. */
+const givenUp: Alter = (raw, probe, member) => {
+  if (probe !== "directories" || member !== "k3") return raw;
+  const told = JSON.parse(raw) as { readonly results: readonly { readonly logDir: string }[] };
+  const results = told.results.map((one) =>
+    one.logDir === failed ? { errorCode: 56, logDir: failed, topics: [], totalBytes: -1, usableBytes: -1 } : one,
+  );
+  return JSON.stringify({ ...told, results });
+};
+
+const cluster = "ZXZlbmtlZWwta2Fma2EtMQ";
+const works = `directory formatted cluster=${cluster} node=3 mount= /var/lib/kafka/a`;
+
+/** With what lies on the disk of k3. */
+function seen(onDisk: string): KafkaSnapshot {
+  const members: Members = replay(
+    parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>,
+    "healthy",
+    givenUp,
+  );
+  const value = parseOnDisk(`${works}\n${onDisk}`);
+  return snapshotKafka(
+    members.map(({ readings, ...one }) => ({
+      ...one,
+      readings: { ...readings, onDisk: { kind: "value", value, evidence: readings.onDisk.evidence } },
+    })),
+  );
+}
+
+const settingsWith = (logDirectories: string): KafkaSite["settings"] => ({
+  ...(Object.fromEntries(
+    Object.entries(kafkaSettings).map(([name, field]) => [name, field.default]),
+  ) as KafkaSite["settings"]),
+  logDirectories,
+});
+
+const planned = (onDisk: string) => renewDirectories.plan(seen(onDisk), "k3");
+
+describe("a log directory that a broker has given up", () => {
+  it("held what is the broker's to have and lies in none of its others", () => {
+    const snapshot = seen(works);
+    const k3 = serverIn(snapshot, "k3");
+    const kept =
+      k3?.directories.kind === "value" ? k3.directories.value.flatMap(({ sizes }) => [...sizes.values()]) : [];
+    const held = snapshot.partitions.filter(({ replicas }) => replicas.includes(3)).length;
+    const lost = k3 === null ? null : lostWithFailed(snapshot, k3);
+    expect(lost).toHaveLength(held - kept.reduce((sum, own) => sum + own.size, 0));
+    expect(lost?.length).toBeGreaterThan(0);
+  });
+
+  it("is tried before the broker is restarted, and formatted where a new disk lies in its place", () => {
+    const titles = (onDisk: string) => planned(onDisk).steps.map(({ title }) => title.code);
+    const restart = ["kafka/step.stop", "kafka/step.start"];
+    expect(titles(`directory formatted cluster=${cluster} node=3 mount= ${failed}`)).toEqual([
+      "kafka/step.try-directory",
+      ...restart,
+    ]);
+    expect(titles(`directory nothing cluster= node= mount= ${failed}`)).toEqual(["kafka/step.format", ...restart]);
+  });
+
+  it("costs no restart where the broker would not start with what is there, or fill another disk", () => {
+    const refused: Readonly<Record<string, string>> = {
+      "directory closed cluster= node= mount=": "kafka/directory-closed",
+      "directory lost+found cluster= node= mount=": "kafka/lost-found",
+      "directory files cluster= node= mount=": "kafka/directory-strange",
+      "directory nothing cluster= node= mount=/var/lib/kafka": "kafka/directory-not-mounted",
+      [`directory formatted cluster=${cluster} node=2 mount=`]: "kafka/directory-of-another",
+      "directory formatted cluster=other node=3 mount=": "kafka/directory-of-another",
+    };
+    for (const [onDisk, code] of Object.entries(refused)) {
+      const { steps, objections } = planned(`${onDisk} ${failed}`);
+      expect([steps, objections?.map((one) => one.code)]).toEqual([[], [code]]);
+    }
+    expect(planned(works).objections).toMatchObject([{ code: "kafka/directory-unknown" }]);
+  });
+
+  it("is read from its host as it lies there", () => {
+    const root = mkdtempSync(join(tmpdir(), "evenkeel-directories-"));
+    const names = ["whole", "with space", "half", "new disk", "missing"];
+    const paths = names.map((name) => join(root, name));
+    try {
+      for (const one of paths.slice(0, 4)) mkdirSync(one);
+      writeFileSync(join(root, "whole/meta.properties"), `version=1\ncluster.id=${cluster}\nnode.id=3\n`);
+      writeFileSync(join(root, "half/meta.properties"), "");
+      writeFileSync(join(root, "with space/.lock"), "");
+      mkdirSync(join(root, "new disk/lost+found"));
+      const { ask } = onDiskProbe({ member: "k3", node: "k3", settings: settingsWith(paths.join(",")) });
+      if (ask.kind !== "run") throw new Error("not run as Kafka's account");
+      const [command, ...words] = ask.command.argv;
+      const told = parseOnDisk(execFileSync(command, words, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }));
+      expect(told.map(({ path, holds }) => [path, holds])).toEqual([
+        [paths[0], "formatted"],
+        [paths[1], "nothing"],
+        [paths[2], "files"],
+        [paths[3], "lost+found"],
+        [paths[4], "closed"],
+      ]);
+      expect(told[0]).toMatchObject({ clusterId: cluster, nodeId: "3", missingMount: null });
+    } finally {
+      rmSync(root, { recursive: true });
+    }
+  });
+});
+
+it("counts as many replicas by log directory and by rack as by broker, and as many leaders by rack", () => {
+  const { balances } = assessAltered("kafka", "healthy", (raw) => raw);
+  const sumOf = (measure: string): number =>
+    (balances.find((one) => one.measure === `kafka/balance.${measure}`)?.shares ?? []).reduce(
+      (sum, { amount }) => sum + (numberOf(amount) ?? NaN),
+      0,
+    );
+  expect(sumOf("leaders")).toBeGreaterThan(0);
+  expect(["directory-replicas", "rack-replicas", "rack-leaders"].map(sumOf)).toEqual(
+    ["replicas", "replicas", "leaders"].map(sumOf),
+  );
+});

@@ -1,0 +1,93 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import type { Engine } from "../../../../main/engine/engine";
+import { kafkaIfGone, lostWithEach, type Lost } from "../../../../main/engine/kafka/if-gone";
+import { kafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { kafkaSettings } from "../../../../main/engine/kafka/settings";
+import { snapshotKafka, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
+import { replay } from "../../../../tools/record/case";
+
+interface Partition {
+  readonly leader: number;
+  readonly replicas: readonly number[];
+  readonly inSync: readonly number[];
+  readonly least: number;
+}
+
+const brokers = [1, 2, 3, 4, 5, 6];
+
+/** Partitions of brokers 1 to 8, of which 7 and 8 are dead: any replicas, and of the living ones any in sync, or none. */
+const partition = fc
+  .uniqueArray(fc.integer({ min: 1, max: 8 }), { minLength: 1, maxLength: 5 })
+  .chain((replicas) =>
+    fc.record({
+      replicas: fc.constant(replicas),
+      inSync: fc.subarray(replicas.filter((id) => brokers.includes(id))),
+      least: fc.integer({ min: 1, max: 3 }),
+    }),
+  )
+  .map((one): Partition => ({ ...one, leader: one.inSync[0] ?? -1 }));
+
+type State = "offline" | "read-only" | "serving";
+
+/** What Kafka does with a partition while only these brokers run. */
+function stateOf({ inSync, least }: Partition, running: readonly number[]): State {
+  const left = inSync.filter((id) => running.includes(id)).length;
+  return left === 0 ? "offline" : left < least ? "read-only" : "serving";
+}
+
+/** Stops each broker in turn, with the `ended` ones, and looks at every partition anew that it has a part in. */
+function tried(partitions: readonly Partition[], ended: ReadonlySet<number>): ReadonlyMap<number, Lost<Partition>> {
+  return new Map(
+    brokers.map((id) => {
+      const left = brokers.filter((one) => one !== id && !ended.has(one));
+      const becomes = (state: State) => (one: Partition) =>
+        stateOf(one, left) === state && stateOf(one, brokers) !== state;
+      const hasCopy = ({ replicas }: Partition, running: readonly number[]): boolean =>
+        replicas.some((one) => running.includes(one));
+      return [
+        id,
+        {
+          offline: partitions.filter((one) => one.inSync.includes(id)).filter(becomes("offline")),
+          readOnly: partitions.filter((one) => one.inSync.includes(id)).filter(becomes("read-only")),
+          withoutCopy: partitions.filter((one) => one.replicas.includes(id) && !hasCopy(one, left)),
+        },
+      ];
+    }),
+  );
+}
+
+it("recorded: kafka / E: what stops with a broker is what stopping each one in turn shows, on generated clusters", () => {
+  fc.assert(
+    fc.property(fc.array(partition, { maxLength: 40 }), fc.subarray(brokers), (partitions, together) => {
+      const ended = new Set(together);
+      expect(lostWithEach(partitions, new Set(brokers), ended)).toEqual(tried(partitions, ended));
+    }),
+    { numRuns: 500 },
+  );
+});
+
+describe("where it was not read how many replicas must be in sync", () => {
+  const parts = { id: "kafka", settings: kafkaSettings, probes: kafkaProbes };
+  const healthy = snapshotKafka(
+    replay(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy"),
+  );
+  const unread = (snapshot: KafkaSnapshot, inSync?: readonly number[]): KafkaSnapshot => ({
+    ...snapshot,
+    partitions: snapshot.partitions.map((one) => ({ ...one, least: null, inSync: inSync ?? one.inSync })),
+  });
+  const told = (snapshot: KafkaSnapshot): readonly string[] =>
+    kafkaIfGone(snapshot, new Set()).map(({ member, level }) => `${member} ${level}`);
+
+  it("no broker is said to be spared, and one that is certainly needed is named", () => {
+    expect(told(unread(healthy))).toEqual(["q1 ok", "q2 ok", "q3 ok"]);
+    expect(told(unread(healthy, [1]))).toEqual(["q1 ok", "q2 ok", "q3 ok", "k1 critical", "k2 ok", "k3 ok"]);
+  });
+
+  it("nor is one that is a controller too", () => {
+    const voters = [1, 2, 3].map((id) => ({ id, behindMs: 0 }));
+    const quorum = healthy.quorum === null ? null : { ...healthy.quorum, leader: 1, voters };
+    expect(told({ ...healthy, quorum })).toEqual(["k1 ok", "k2 ok", "k3 ok"]);
+    expect(told(unread({ ...healthy, quorum }))).toEqual([]);
+  });
+});

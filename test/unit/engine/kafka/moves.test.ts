@@ -1,0 +1,247 @@
+import { describe, expect, it } from "vitest";
+import { checkBy, type Condition, type Effect, type Engine, type MemberReadings } from "../../../../main/engine/engine";
+import type { LogDirectory, Partition, Throttle } from "../../../../main/engine/kafka/answers";
+import { kafkaHealth } from "../../../../main/engine/kafka/health";
+import { kafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { kafkaJudges } from "../../../../main/engine/kafka/recovery/judges";
+import { emptyBroker, relieveBroker, spreadPartitions } from "../../../../main/engine/kafka/recovery/move-partitions";
+import { removeThrottle } from "../../../../main/engine/kafka/recovery/remove-throttle";
+import { kafkaSettings } from "../../../../main/engine/kafka/settings";
+import { snapshotKafka, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
+import type { Reading } from "../../../../main/probe/probe";
+import { replay } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
+
+const parts = { id: "kafka", settings: kafkaSettings, probes: kafkaProbes };
+const healthy: Members = replay(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy");
+const judge = checkBy(kafkaJudges);
+
+const told = <T>({ evidence }: Reading<T>, value: T): Reading<T> => ({ kind: "value", value, evidence });
+
+type Reassigned = readonly {
+  readonly name: string;
+  readonly partitions: readonly { readonly partitionIndex: number; readonly replicas: readonly number[] | null }[];
+}[];
+type Altered = readonly (Pick<Throttle, "resourceType" | "resourceName"> & {
+  readonly configs: readonly { readonly name: string; readonly value: string | null }[];
+})[];
+
+/** The recorded cluster with what is laid upon it: it does what Kafka does with the requests of a plan, and copies at once. */
+class Cluster {
+  throttles: readonly Throttle[] = [];
+  constructor(
+    public partitions: readonly Partition[],
+    /** Of one copy. */
+    private readonly bytesOf: (partition: Partition) => number = () => 0,
+  ) {}
+
+  seen(): KafkaSnapshot {
+    return snapshotKafka(
+      healthy.map((one): Members[number] => {
+        const { layout, configs, directories } = one.readings;
+        if (layout.kind !== "value" || configs.kind !== "value" || directories.kind !== "value") return one;
+        const ofBroker = ({ resourceType, resourceName }: Throttle): boolean =>
+          resourceType === 4 && ["", String(one.site.settings.nodeId)].includes(resourceName);
+        const readings = {
+          ...one.readings,
+          layout: told(layout, { ...layout.value, partitions: this.partitions }),
+          configs: told(configs, {
+            ...configs.value,
+            throttles: this.throttles.filter(({ resourceType }) => resourceType === 2),
+          }),
+          directories: told(directories, this.directories(directories.value, one.site.settings.nodeId)),
+          rates: told(one.readings.rates, this.throttles.filter(ofBroker)),
+        };
+        return { ...one, readings, previous: readings };
+      }),
+    );
+  }
+
+  /** All that a broker holds lies in its first directory. */
+  private directories(all: readonly LogDirectory[], nodeId: number): readonly LogDirectory[] {
+    const held = this.partitions.filter(({ replicas }) => replicas.includes(nodeId));
+    const sizes = new Map(
+      held.map(({ topic }) => [
+        topic,
+        new Map(held.filter((one) => one.topic === topic).map((one) => [one.index, this.bytesOf(one)])),
+      ]),
+    );
+    const usedBytes = held.reduce((sum, one) => sum + this.bytesOf(one), 0);
+    return all.map((one, at) => (at === 0 ? { ...one, sizes, usedBytes } : { ...one, sizes: new Map(), usedBytes: 0 }));
+  }
+
+  send(effect: Effect): void {
+    if (effect.kind === "calls") effect.calls.forEach((call) => this.send(call));
+    if (effect.kind !== "kafka") return;
+    const { request, body } = effect;
+    if (request === "AlterPartitionReassignments") this.assign(body["topics"] as Reassigned);
+    if (request === "IncrementalAlterConfigs") this.alter(body["resources"] as Altered);
+    if (request === "ElectLeaders")
+      this.partitions = this.partitions.map((one) => ({ ...one, leader: one.replicas[0] ?? -1 }));
+  }
+
+  private assign(topics: Reassigned): void {
+    for (const { name, partitions } of topics)
+      for (const { partitionIndex, replicas } of partitions)
+        this.partitions = this.partitions.map((one) =>
+          one.topic !== name || one.index !== partitionIndex || replicas === null
+            ? one
+            : {
+                ...one,
+                replicas,
+                inSync: replicas,
+                leader: replicas.includes(one.leader) ? one.leader : (replicas[0] ?? -1),
+              },
+        );
+  }
+
+  private alter(resources: Altered): void {
+    for (const { resourceType, resourceName, configs } of resources)
+      for (const { name, value } of configs) {
+        const isSame = (one: Throttle): boolean =>
+          one.resourceType === resourceType && one.resourceName === resourceName && one.name === name;
+        const others = this.throttles.filter((one) => !isSame(one));
+        this.throttles = value === null ? others : [...others, { resourceType, resourceName, name, value }];
+      }
+  }
+}
+
+/** Two copies of each partition, led by the first; on these brokers alone where they are named. */
+function clusterOn(brokers: readonly number[] = [1, 2, 3], bytesOf?: (partition: Partition) => number): Cluster {
+  const { partitions } = snapshotKafka(healthy);
+  return new Cluster(
+    partitions.map(({ topic, index }, at) => {
+      const replicas = [0, 1].map((next) => brokers[(at + next) % brokers.length] ?? 0);
+      return { topic, index, leader: replicas[0] ?? -1, replicas, inSync: replicas };
+    }),
+    bytesOf,
+  );
+}
+
+const instead = (cluster: Cluster, claims: readonly Condition[]): readonly string[] =>
+  claims.flatMap((claim) => judge(cluster.seen(), claim)?.code ?? []);
+
+/** Partitions 0 and 3 of `orders` lie on k1 and k2, and are larger than all others together. */
+const heavy = ({ topic, index }: Partition): number => (topic === "orders" && index % 3 === 0 ? 9_000_000 : 1_000);
+
+const moves = [
+  { action: emptyBroker, target: "k1", begin: () => clusterOn() },
+  { action: spreadPartitions, target: "all", begin: () => clusterOn([2, 3]) },
+  { action: relieveBroker, target: "k1", begin: () => clusterOn([1, 2, 3], heavy) },
+];
+
+describe.each(moves)("$action.action", ({ action, target, begin }) => {
+  it("reaches its goal by what it shows, and each step is seen", () => {
+    const cluster = begin();
+    expect(action.objections(cluster.seen())).toEqual([]);
+    const { steps, goal, assumptions } = action.plan(cluster.seen(), target);
+    expect(instead(cluster, assumptions)).toEqual([]);
+    for (const { effect, preconditions, awaited = [], postconditions } of steps) {
+      expect(instead(cluster, [...preconditions, ...awaited])).toEqual([]);
+      cluster.send(effect);
+      expect(instead(cluster, postconditions)).toEqual([]);
+    }
+    expect(instead(cluster, goal)).toEqual([]);
+    expect(cluster.throttles).toEqual([]);
+  });
+
+  it("is taken back from wherever it stopped: the former brokers, their order, their leaders, and no throttle", () => {
+    const { steps } = action.plan(begin().seen(), target);
+    for (let sent = 1; sent <= steps.length; sent += 1) {
+      const cluster = begin();
+      const before = cluster.partitions;
+      for (const { effect } of steps.slice(0, sent)) cluster.send(effect);
+      for (const { undo } of steps.slice(0, sent).reverse()) {
+        if (undo.kind !== "by") continue;
+        expect(instead(cluster, undo.preconditions)).toEqual([]);
+        cluster.send(undo.effect);
+        expect(instead(cluster, undo.postconditions)).toEqual([]);
+      }
+      expect([cluster.partitions, cluster.throttles]).toEqual([before, []]);
+    }
+  });
+});
+
+describe("moving partitions", () => {
+  it("is refused where every broker has a copy, where something moves, and while copies are throttled", () => {
+    const reasons = (cluster: Cluster): readonly string[] => {
+      const seen = cluster.seen();
+      const own = emptyBroker.targets(seen).find(({ target }) => target === "k1");
+      return [...emptyBroker.objections(seen), ...(own?.objections ?? [])].map(({ code }) => code);
+    };
+    expect(reasons(new Cluster(snapshotKafka(healthy).partitions))).toEqual(["kafka/on-all-others"]);
+    const throttled = clusterOn();
+    throttled.throttles = [
+      { resourceType: 4, resourceName: "2", name: "leader.replication.throttled.rate", value: "9" },
+    ];
+    expect(reasons(throttled)).toEqual(["kafka/throttled-on"]);
+  });
+});
+
+it("nothing is copied back to a broker that is out of service by now", () => {
+  const cluster = clusterOn();
+  const { steps } = emptyBroker.plan(cluster.seen(), "k1");
+  for (const { effect } of steps) cluster.send(effect);
+  const now = cluster.seen();
+  const layout = now.layout === null ? null : { ...now.layout, brokers: now.layout.brokers.slice(1) };
+  const undo = steps.find(({ title }) => title.code === "kafka/step.move")?.undo;
+  const needed = undo?.kind === "by" ? undo.preconditions : [];
+  expect(needed.map((claim) => judge({ ...now, layout }, claim)?.code)).toEqual(["kafka/does-not-serve"]);
+});
+
+describe("emptying a dead broker", () => {
+  const dead = 3;
+  const isOn = ({ replicas }: Partition): boolean => replicas.includes(dead);
+  const withDead = (change: (partition: Partition) => Partition): Cluster =>
+    new Cluster(
+      clusterOn().partitions.map((one) => (isOn(one) ? change(one) : one)),
+      () => 1_000,
+    );
+  const objectionsTo = (cluster: Cluster): readonly string[] =>
+    (emptyBroker.targets(cluster.seen()).find(({ target }) => target === `k${dead}`)?.objections ?? []).map(
+      ({ code }) => code,
+    );
+  const othersLead = (one: Partition): Partition => {
+    const inSync = one.replicas.filter((id) => id !== dead);
+    return { ...one, inSync, leader: inSync[0] ?? -1 };
+  };
+
+  it("is offered where others have copies, and refused where it has the only one", () => {
+    expect(objectionsTo(withDead(othersLead))).toEqual([]);
+    const alone = withDead((one) => ({ ...one, replicas: [dead], inSync: [dead], leader: -1 }));
+    expect(objectionsTo(alone)).toEqual(["kafka/nobody-sends"]);
+  });
+
+  it("is looked at anew before each part: leaders, room, and copies that others lack", () => {
+    const cluster = withDead(othersLead);
+    const { steps } = emptyBroker.plan(cluster.seen(), `k${dead}`);
+    const part = steps.find(({ title }) => title.code === "kafka/step.move");
+    const refused = (now: Cluster): readonly string[] =>
+      instead(now, [...(part?.preconditions ?? []), ...(part?.awaited ?? [])]);
+    expect(refused(cluster)).toEqual([]);
+    expect(refused(withDead((one) => ({ ...othersLead(one), leader: -1 })))).toEqual(["kafka/nobody-sends"]);
+    expect(refused(new Cluster(cluster.partitions, () => 1e15))).toEqual(["kafka/no-room"]);
+    const lacking = cluster.partitions.map((one) => (isOn(one) ? one : { ...one, inSync: one.replicas.slice(0, 1) }));
+    expect(refused(new Cluster(lacking, () => 1_000))).toEqual(["kafka/some-lacking"]);
+  });
+});
+
+describe("a throttle that was left behind", () => {
+  const cluster = clusterOn();
+  const value = "5000000";
+  cluster.throttles = [
+    { resourceType: 2, resourceName: "orders", name: "leader.replication.throttled.replicas", value: "0:1" },
+    { resourceType: 4, resourceName: "1", name: "leader.replication.throttled.rate", value },
+    { resourceType: 4, resourceName: "2", name: "leader.replication.throttled.rate", value },
+  ];
+
+  it("is named, and each broker is told to forget its own", () => {
+    const found = kafkaHealth.flatMap((rule) => rule.find(cluster.seen()).map(({ facts }) => [rule.code, facts]));
+    expect(found).toEqual([["kafka/ThrottleLeft", { count: 1, topics: "orders", bytesPerSecond: 5_000_000 }]]);
+    const { steps, goal } = removeThrottle.plan(cluster.seen(), "all");
+    expect(steps.map(({ node }) => node).toSorted()).toEqual(["k1", "k2"]);
+    for (const { effect } of steps) cluster.send(effect);
+    expect(instead(cluster, goal)).toEqual([]);
+  });
+});

@@ -1,0 +1,176 @@
+import { describe, expect, it } from "vitest";
+import { actsFor } from "../../../../contract/logic/acts";
+import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import { kafkaHealth } from "../../../../main/engine/kafka/health";
+import { kafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { electUnclean } from "../../../../main/engine/kafka/recovery/elect-unclean";
+import { kafkaJudges } from "../../../../main/engine/kafka/recovery/judges";
+import { restartServer } from "../../../../main/engine/kafka/recovery/restart";
+import { kafkaSettings } from "../../../../main/engine/kafka/settings";
+import { snapshotKafka } from "../../../../main/engine/kafka/snapshot";
+import type { Reading } from "../../../../main/probe/probe";
+import { assessAltered, codesOf } from "../../../support/altered";
+import { replay, type Alter } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
+
+const parts = { id: "kafka", settings: kafkaSettings, probes: kafkaProbes };
+const recorded = (name: string): Members =>
+  replay(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, name);
+
+function withValue<T>(reading: Reading<T>, change: (value: T) => T): Reading<T> {
+  return reading.kind === "value" ? { ...reading, value: change(reading.value) } : reading;
+}
+
+/** What is found, with the reason where it cannot be told. */
+function found(members: Members): readonly (readonly [string, string | undefined, unknown])[] {
+  const snapshot = snapshotKafka(members);
+  return kafkaHealth.flatMap((rule) =>
+    rule.find(snapshot).map(({ cannotTell }) => [rule.code, cannotTell?.code, cannotTell?.facts["members"]] as const),
+  );
+}
+
+describe("without a controller that is seen to lead", () => {
+  const untold = ["kafka/PartitionsNotTold", "kafka/partitions-of-the-past", undefined];
+
+  it("nobody is called without a leader while one that is not in the inventory may lead", () => {
+    const all = recorded("healthy");
+    const leader = snapshotKafka(all).quorum?.leader;
+    const withoutLeader = all.filter(({ site }) => site.settings.nodeId !== leader);
+    expect(found(withoutLeader)).toEqual([["kafka/NoQuorum", "kafka/controllers-unread", String(leader)], untold]);
+    const onlyBrokers = withoutLeader.filter(({ site }) => site.settings.isBroker);
+    expect(found(onlyBrokers)).toEqual([untold]);
+  });
+
+  it("nor while one that serves does not say whether it leads, as where its port for controllers wants a login", () => {
+    const refused = recorded("healthy").map((one): Members[number] => {
+      const { quorum } = one.readings;
+      const reason = { code: "wire/connection-lost", facts: {} } as const;
+      const failed: typeof quorum = { kind: "failed", reason, evidence: quorum.evidence };
+      return one.site.settings.isBroker ? one : { ...one, readings: { ...one.readings, quorum: failed } };
+    });
+    expect(found(refused)[0]).toEqual(["kafka/NoQuorum", "kafka/controllers-unread", "q1, q2, q3"]);
+  });
+});
+
+describe("brokers that are cut off from the controllers", () => {
+  const cutOff = (ids: readonly number[], forMs = 60_000): Members =>
+    recorded("healthy").map((one): Members[number] => {
+      const quorum = withValue(one.readings.quorum, (value) => ({
+        ...value,
+        read: new Map([...value.read].map(([id, behindMs]) => [id, ids.includes(id) ? forMs : behindMs])),
+      }));
+      return { ...one, readings: { ...one.readings, quorum } };
+    });
+
+  it("are not believed when they say that all is well", () => {
+    expect(found(recorded("healthy"))).toEqual([]);
+    expect(snapshotKafka(cutOff([1])).layout?.from.member).toBe("k2");
+    expect(found(cutOff([1, 2, 3]))).toEqual([["kafka/PartitionsNotTold", "kafka/partitions-of-the-past", undefined]]);
+  });
+
+  it("do not outvote the one that keeps up, which tells of partitions without a leader", () => {
+    const members = cutOff([1, 2], 20_000).map((one): Members[number] => {
+      const layout = withValue(one.readings.layout, (value) => ({
+        ...value,
+        partitions: value.partitions.map((partition) => ({ ...partition, leader: -1 })),
+      }));
+      return one.site.member === "k3" ? { ...one, readings: { ...one.readings, layout } } : one;
+    });
+    expect(found(members).map(([code]) => code)).toContain("kafka/PartitionsOffline");
+  });
+
+  it("are not shown to be in service, and none of them is restarted", () => {
+    const snapshot = snapshotKafka(cutOff([1, 2, 3]));
+    expect(kafkaJudges["kafka/holds.serves"]?.(snapshot, { member: "k1" })?.code).toBe("kafka/partitions-untold");
+    const offered = restartServer.targets(snapshot).filter(({ objections }) => objections.length === 0);
+    expect(offered.map(({ target }) => target)).toEqual(["q1", "q2", "q3"]);
+  });
+});
+
+it("one replica on purpose takes writes, though the cluster's standard asks for two in sync", () => {
+  const single: Alter = (raw, probe) =>
+    probe === "layout"
+      ? raw.replace(
+          /"leaderId":(\d+),"leaderEpoch":(\d+),"replicaNodes":\[[^\]]*\],"isrNodes":\[[^\]]*\]/g,
+          '"leaderId":$1,"leaderEpoch":$2,"replicaNodes":[$1],"isrNodes":[$1]',
+        )
+      : raw;
+  expect(codesOf(assessAltered("kafka", "healthy", single))).not.toContain("kafka/PartitionsReadOnly");
+});
+
+describe("a consumer group that nobody is in any more, while messages come", () => {
+  /** What it committed last, as in the recording of the look before. */
+  const committedBefore = 1080;
+  const left =
+    (committed: number, name = "archive"): Alter =>
+    (raw, probe) => {
+      const renamed = raw.replaceAll('"groupId":"archive"', `"groupId":"${name}"`);
+      if (probe === "committed") return renamed.replace('"committedOffset":1380', `"committedOffset":${committed}`);
+      return renamed
+        .replaceAll('"groupState":"Stable"', '"groupState":"Empty"')
+        .replace(/"members":\[.*?\](?=,"authorizedOperations")/g, '"members":[]');
+    };
+  const saidOf = (alter: Alter): readonly unknown[] =>
+    assessAltered("kafka", "consumer-lag", alter)
+      .findings.filter(({ code }) => code.startsWith("kafka/Group"))
+      .map(({ code, facts }) => [code, facts["group"]]);
+
+  it("is named where nothing was committed since, and not where nothing came", () => {
+    expect(saidOf(left(committedBefore))).toEqual([["kafka/GroupLeftAlone", "archive"]]);
+  });
+
+  it("falls behind where something still was: its consumers have just died, or commit without being in it", () => {
+    expect(saidOf(left(1380))).toEqual([["kafka/GroupFallsBehind", "archive"]]);
+  });
+});
+
+it.each([
+  ["VersionsDiffer", "m1", /("metadata.version","minVersion":\d+,"maxVersion":)21/, "$125"],
+  ["UpgradeNotFinalized", "m", /"maxVersionLevel":21/, '"maxVersionLevel":19'],
+  ["RackMissing", "m", /"rack":"rack-2"/, '"rack":null'],
+  ["FilesNearLimit", "m1", /^(usage \d+) \d+ \d+/, "$1 1000 1024"],
+])("names %s, and nothing else", (code, whose, was, is) => {
+  const alter: Alter = (raw, _probe, member) => (member.startsWith(whose) ? raw.replace(was, is) : raw);
+  expect(codesOf(assessAltered("kafka", "healthy-combined", alter))).toEqual([`kafka/${code}`]);
+});
+
+describe("a partition whose last replica in sync was killed", () => {
+  const killed = (change: (readings: Members[number]["readings"]) => Members[number]["readings"] = (same) => same) =>
+    snapshotKafka(
+      recorded("last-copy-killed").map((one) =>
+        one.site.member === "k1" ? { ...one, readings: change(one.readings) } : one,
+      ),
+    );
+
+  it("is answered by the start of that broker, and by nothing that loses messages", () => {
+    const { findings, recoveries } = assessAltered("kafka", "last-copy-killed", (raw) => raw);
+    const acts = actsFor(
+      findings.find(({ code }) => code === "kafka/PartitionsOffline")!,
+      findings,
+      recoveries,
+    );
+    expect(acts.map(({ action, target, objections }) => [action, target, ...objections])).toEqual([
+      ["kafka/restart-server", "k1"],
+    ]);
+  });
+
+  it("tells what an unclean election loses, and never that it is nothing", () => {
+    expect(electUnclean.plan(killed(), "notes").warnings[0]?.facts).toMatchObject({ messages: 7 });
+    const unread = killed((all) => ({ ...all, checkpoint: withValue(all.checkpoint, () => new Map()) }));
+    expect(electUnclean.plan(unread, "notes").warnings[0]?.code).toBe("kafka/warning.loses-unknown");
+  });
+
+  it("gets no unclean election while that broker is starting", () => {
+    const running = { kind: "running", pid: 7, isStopped: false, ageMs: 900 } as const;
+    const starting = killed((all) => ({ ...all, liveness: withValue(all.liveness, () => running) }));
+    expect(electUnclean.targets(starting)).toMatchObject([{ objections: [{ code: "kafka/may-come-back" }] }]);
+  });
+});
+
+it("names the consumer groups that would feel the end of a broker", () => {
+  const alone: Alter = (raw, probe) =>
+    probe === "layout" ? raw.replaceAll(/"isrNodes":\[[^\]]*\]/g, '"isrNodes":[1,2]') : raw;
+  const gone = assessAltered("kafka", "consumer-lag", alone).ifGone.find(({ member }) => member === "k1");
+  expect(gone?.outcome.facts).toMatchObject({ groups: "archive, billing" });
+});

@@ -1,0 +1,230 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import type { Move, Place, Placed } from "../../../../main/engine/kafka/board";
+import { racksOf as judgeRacks } from "../../../../main/engine/kafka/racks";
+import { demoted, emptied, evened, isUneven, relieved } from "../../../../main/engine/kafka/spread";
+
+const lots = 1e15;
+
+/** Up to eight brokers, with or without racks, and up to sixty partitions of three topics anywhere on them. */
+const clusters = fc
+  .tuple(fc.integer({ min: 2, max: 8 }), fc.integer({ min: 0, max: 4 }), fc.boolean())
+  .chain(([brokers, racks, isTight]) => {
+    const ids = Array.from({ length: brokers }, (_, at) => at + 1);
+    const rooms = fc.integer({ min: 0, max: isTight ? 300 : 0 });
+    const places = fc.tuple(...ids.map(() => rooms)).map((room) =>
+      ids.map((id, at): Place => ({
+        id,
+        rack: racks === 0 ? null : `rack-${id % racks}`,
+        roomBytes: isTight ? (room[at] ?? 0) : lots,
+      })),
+    );
+    const replicas = fc
+      .integer({ min: 1, max: brokers })
+      .chain((copies) => fc.shuffledSubarray(ids, { minLength: copies, maxLength: copies }));
+    const partitions = fc.array(fc.record({ topic: fc.constantFrom("a", "b", "c"), replicas, bytes: fc.nat(90) }), {
+      minLength: 1,
+      maxLength: 60,
+    });
+    return fc.record({
+      places,
+      partitions: partitions.map((all) => all.map((one, index): Placed => ({ ...one, index }))),
+    });
+  });
+
+const racksOf = (places: readonly Place[], replicas: readonly number[]): number =>
+  new Set(replicas.map((id) => places.find((place) => place.id === id)?.rack)).size;
+
+/** What no plan may break, whatever it is for. */
+function expectRulesKept(moves: readonly Move[], places: readonly Place[]): void {
+  const taken = new Map<number, number>();
+  for (const { replicas, to, bytes } of moves) {
+    expect(new Set(to).size).toBe(replicas.length);
+    expect(racksOf(places, to)).toBeGreaterThanOrEqual(racksOf(places, replicas));
+    for (const id of to.filter((one) => !replicas.includes(one))) taken.set(id, (taken.get(id) ?? 0) + bytes);
+  }
+  for (const { id, roomBytes } of places) expect(taken.get(id) ?? 0).toBeLessThanOrEqual(roomBytes);
+}
+
+function after(partitions: readonly Placed[], moves: readonly Move[]): readonly Placed[] {
+  const moved = new Map(moves.map(({ index, to }) => [index, to]));
+  return partitions.map((one) => ({ ...one, replicas: moved.get(one.index) ?? one.replicas }));
+}
+
+describe("emptying a broker", () => {
+  it("leaves nothing on it but what no other may take, and touches nothing else", () => {
+    fc.assert(
+      fc.property(clusters, ({ places, partitions }) => {
+        const { moves, stuck } = emptied(partitions, places, 1);
+        expectRulesKept(moves, places);
+        expect(moves.every(({ replicas, to }) => replicas.includes(1) && !to.includes(1))).toBe(true);
+        const left = after(partitions, moves).filter(({ replicas }) => replicas.includes(1));
+        expect(new Set(left.map(({ index }) => index))).toEqual(new Set(stuck.map(({ index }) => index)));
+        if (places.some(({ roomBytes }) => roomBytes < lots)) return;
+        const mayGo = ({ replicas }: Placed): boolean =>
+          places.some(({ id }) => {
+            const then = replicas.map((one) => (one === 1 ? id : one));
+            return !replicas.includes(id) && racksOf(places, then) >= racksOf(places, replicas);
+          });
+        expect(stuck.filter(mayGo)).toEqual([]);
+      }),
+    );
+  });
+
+  it("gives what a dead broker held to the others, which are all that are left", () => {
+    const places = [1, 2, 3].map((id): Place => ({ id, rack: null, roomBytes: lots }));
+    const partitions = [0, 1, 2, 3, 4, 5].map((index): Placed => ({ topic: "a", index, replicas: [4, 1], bytes: 7 }));
+    const { moves } = emptied(partitions, places, 4);
+    expect(moves.map(({ to }) => to.toSorted())).toEqual(Array.from({ length: 6 }, (_, at) => [1, 2 + (at % 2)]));
+    expect([1, 2, 3].map((id) => moves.filter(({ to }) => to[0] === id).length)).toEqual([2, 2, 2]);
+  });
+});
+
+describe("emptying a dead broker whose rack nobody tells", () => {
+  const dead = 9;
+  const takenBy = (racks: readonly string[], replicas: readonly number[]): readonly (readonly number[])[] => {
+    const places = racks.map((rack, at): Place => ({ id: at + 1, rack, roomBytes: lots }));
+    const { moves, stuck } = emptied([{ topic: "a", index: 0, replicas, bytes: 7 }], places, dead);
+    expect(stuck).toEqual([]);
+    return moves.map(({ to }) => to.toSorted());
+  };
+
+  it("finds a place where all are in one rack, and where there are fewer racks than replicas", () => {
+    expect(takenBy(["a", "a", "a"], [dead, 1])).toEqual([[1, 2]]);
+    expect(takenBy(["a", "b", "a"], [dead, 1, 2])).toEqual([[1, 2, 3]]);
+  });
+
+  it("still keeps the copies in different racks", () => {
+    expect(takenBy(["a", "a", "b"], [dead, 1])).toEqual([[1, 3]]);
+  });
+});
+
+describe("spreading partitions evenly", () => {
+  it("breaks no rule, puts racks right, never makes it worse, and has nothing to add when it is done", () => {
+    fc.assert(
+      fc.property(clusters, ({ places, partitions }) => {
+        const { moves } = evened(partitions, places);
+        expectRulesKept(moves, places);
+        const then = after(partitions, moves);
+        const apart = (all: readonly Placed[]): number => {
+          const counts = places.map(({ id }) => all.filter(({ replicas }) => replicas.includes(id)).length);
+          return Math.max(...counts) - Math.min(...counts);
+        };
+        const racks = new Set(places.map(({ rack }) => rack)).size;
+        const sharesRack = ({ replicas }: Placed): boolean =>
+          racksOf(places, replicas) < Math.min(racks, replicas.length);
+        if (places.every(({ roomBytes }) => roomBytes === lots)) expect(then.filter(sharesRack)).toEqual([]);
+        // Racks come first.
+        if (!partitions.some(sharesRack)) expect(apart(then)).toBeLessThanOrEqual(apart(partitions));
+        const isFree = places.every(({ rack, roomBytes }) => rack === null && roomBytes === lots);
+        if (isFree) expect(evened(then, places).moves).toEqual([]);
+      }),
+    );
+  });
+
+  it("brings a new broker in by moving its share and nothing more, of every topic alike", () => {
+    const places = [1, 2, 3, 4, 5, 6].map((id): Place => ({ id, rack: null, roomBytes: lots }));
+    const partitions = Array.from({ length: 100 }, (_, index): Placed => ({
+      topic: index % 2 === 0 ? "orders" : "payments",
+      index,
+      replicas: [0, 1, 2].map((at) => ((index + at) % 5) + 1),
+      bytes: 10,
+    }));
+    expect(isUneven(partitions, places)).toBe(true);
+    const { moves } = evened(partitions, places);
+    const then = after(partitions, moves);
+    const on = (id: number, topic: string): number =>
+      then.filter((one) => one.topic === topic && one.replicas.includes(id)).length;
+    const copied = moves.filter(({ replicas, to }) => to.some((id) => !replicas.includes(id)));
+    expect(copied.length).toBeLessThanOrEqual(50);
+    expect(on(6, "orders")).toBe(on(6, "payments"));
+    expect(isUneven(then, places)).toBe(false);
+  });
+
+  it("moves no data where only the leaders are uneven", () => {
+    const places = [1, 2, 3].map((id): Place => ({ id, rack: `rack-${id}`, roomBytes: 0 }));
+    const partitions = Array.from({ length: 9 }, (_, index): Placed => ({
+      topic: "orders",
+      index,
+      replicas: [1, 2, 3],
+      bytes: 10,
+    }));
+    const { moves } = evened(partitions, places);
+    expect(moves.every(({ to }) => to.toSorted().join() === "1,2,3")).toBe(true);
+    const then = after(partitions, moves);
+    expect([1, 2, 3].map((id) => then.filter(({ replicas }) => replicas[0] === id).length)).toEqual([3, 3, 3]);
+  });
+});
+
+describe("taking data off a broker", () => {
+  it("breaks no rule, takes from that one alone, and never makes another one the heaviest", () => {
+    fc.assert(
+      fc.property(clusters, ({ places, partitions }) => {
+        const { moves } = relieved(partitions, places, 1);
+        expectRulesKept(moves, places);
+        expect(moves.every(({ replicas, to }) => replicas.includes(1) && !to.includes(1))).toBe(true);
+        const dataOn = (all: readonly Placed[], id: number): number =>
+          all.reduce((sum, { replicas, bytes }) => sum + (replicas.includes(id) ? bytes : 0), 0);
+        const most = (all: readonly Placed[]): number => Math.max(...places.map(({ id }) => dataOn(all, id)));
+        if (moves.length > 0) expect(most(after(partitions, moves))).toBeLessThanOrEqual(most(partitions));
+      }),
+    );
+  });
+
+  it("moves the few large partitions that make it heavy, and not the many small ones", () => {
+    const places = [1, 2, 3, 4].map((id): Place => ({ id, rack: null, roomBytes: lots }));
+    const partitions = Array.from({ length: 40 }, (_, index): Placed => ({
+      topic: "events",
+      index,
+      replicas: [(index % 4) + 1],
+      bytes: index % 4 === 0 && index < 12 ? 1_000 : 10,
+    }));
+    const { moves } = relieved(partitions, places, 1);
+    expect(moves.map(({ bytes }) => bytes)).toEqual([1_000, 1_000]);
+    expect(new Set(moves.flatMap(({ to }) => to)).size).toBe(2);
+  });
+});
+
+it("a demoted broker is the preferred leader of nothing that has another replica, and nothing is copied", () => {
+  fc.assert(
+    fc.property(clusters, ({ partitions }) => {
+      const moves = demoted(
+        partitions.map((one) => ({ ...one, leader: one.replicas[0] ?? -1, inSync: one.replicas })),
+        1,
+      );
+      for (const { replicas, to } of moves)
+        expect(to.toSorted((a, b) => a - b)).toEqual(replicas.toSorted((a, b) => a - b));
+      expect(after(partitions, moves).filter(({ replicas }) => replicas[0] === 1 && replicas.length > 1)).toEqual([]);
+    }),
+  );
+});
+
+it("as many racks may fail as trying every set of them shows", () => {
+  fc.assert(
+    fc.property(clusters, fc.integer({ min: 1, max: 3 }), ({ places, partitions }, asked) => {
+      const racks = [...new Set(places.map(({ rack }) => rack))];
+      fc.pre(racks.length > 1);
+      const judged = partitions.slice(0, 3).map((one) => ({
+        ...one,
+        leader: 1,
+        inSync: one.replicas,
+        lacking: [],
+        least: Math.min(asked, one.replicas.length),
+      }));
+      const sets = Array.from({ length: 2 ** racks.length }, (_, bits) =>
+        racks.filter((_rack, at) => (bits >> at) & 1),
+      );
+      const harmful = sets.filter((gone) =>
+        judged.some(
+          ({ inSync, least }) =>
+            places.filter(({ id, rack }) => inSync.includes(id) && !gone.includes(rack)).length < least,
+        ),
+      );
+      const told = judgeRacks(
+        places.map((one) => ({ ...one, host: "" })),
+        judged,
+      );
+      expect(told?.tolerates).toBe(Math.min(...harmful.map(({ length }) => length)) - 1);
+    }),
+  );
+});

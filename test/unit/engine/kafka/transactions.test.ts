@@ -1,0 +1,122 @@
+import { describe, expect, it } from "vitest";
+import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import { groupRules } from "../../../../main/engine/kafka/health/groups";
+import { kafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { abortTransaction } from "../../../../main/engine/kafka/recovery/abort-transaction";
+import { kafkaJudges } from "../../../../main/engine/kafka/recovery/judges";
+import { kafkaSettings } from "../../../../main/engine/kafka/settings";
+import { snapshotKafka } from "../../../../main/engine/kafka/snapshot";
+import type { Probe } from "../../../../main/probe/probe";
+import { readingOf } from "../../../../main/probe/run-probes";
+import { replay } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
+
+const healthy: Members = replay(
+  { id: "kafka", settings: kafkaSettings, probes: kafkaProbes } as unknown as Engine<
+    typeof kafkaSettings,
+    KafkaProbes,
+    unknown
+  >,
+  "healthy",
+);
+
+/** As Kafka 4.4.0 answered: the first transaction is open, and the second was opened by a message that came late. */
+const writtenAt = 1_797_525_935_484;
+const openWrites = `{"topics":[{"name":"payments","partitions":[
+ {"partitionIndex":0,"errorCode":0,"errorMessage":null,"activeProducers":[{"producerId":0,"producerEpoch":0,"lastSequence":0,"lastTimestamp":1797525894122,"coordinatorEpoch":-1,"currentTxnStartOffset":0}]},
+ {"partitionIndex":1,"errorCode":0,"errorMessage":null,"activeProducers":[{"producerId":1000,"producerEpoch":0,"lastSequence":0,"lastTimestamp":${writtenAt},"coordinatorEpoch":-1,"currentTxnStartOffset":0}]},
+ {"partitionIndex":2,"errorCode":0,"errorMessage":null,"activeProducers":[{"producerId":1000,"producerEpoch":0,"lastSequence":0,"lastTimestamp":1797526004939,"coordinatorEpoch":0,"currentTxnStartOffset":-1}]}]}]}`;
+const transactions = `{"transactionStates":[{"errorCode":0,"transactionalId":"transfer-7","transactionState":"Ongoing","transactionTimeoutMs":600000,"transactionStartTimeMs":1797525889926,"producerId":0,"producerEpoch":0,"topics":[{"topic":"payments","partitions":[0]}]}]}`;
+const idleProducers = '{"errorCode":0,"transactionStates":[{"transactionalId":"till-8","producerId":1000}]}';
+
+interface Told {
+  readonly openWrites?: string;
+  /** Null where it could not be read. */
+  readonly transactions?: string | null;
+  readonly idleProducers?: string;
+}
+type OfEach = Readonly<Record<string, Told>>;
+
+/** What each broker tells, and told at the look before. */
+function seen(now: OfEach, before: OfEach = now): ReturnType<typeof snapshotKafka> {
+  const told = ({ site, readings }: Members[number], of: OfEach) => {
+    const own = of[site.member] ?? {};
+    const answers = {
+      openWrites: own.openWrites ?? '{"topics":[]}',
+      transactions: own.transactions === undefined ? '{"transactionStates":[]}' : (own.transactions ?? "?"),
+      idleProducers: own.idleProducers ?? '{"errorCode":0,"transactionStates":[]}',
+    };
+    const probes = kafkaProbes(site);
+    const parsed = Object.entries(answers).map(([name, raw]) => [
+      name,
+      readingOf(probes[name] as Probe<unknown>, raw, (outcome) => ({
+        ...{ id: `${site.member} ${name}`, node: site.node, ask: name, outcome },
+        ...{ takenAt: writtenAt + 600_000, tookMs: 1, rawBytes: raw.length },
+      })),
+    ]);
+    return { ...readings, ...(Object.fromEntries(parsed) as typeof readings) };
+  };
+  return snapshotKafka(healthy.map((one) => ({ ...one, readings: told(one, now), previous: told(one, before) })));
+}
+
+const standings = (snapshot: ReturnType<typeof seen>) =>
+  snapshot.transactions.map(({ partition, standing }) => [partition, standing.kind]);
+const found = (snapshot: ReturnType<typeof seen>) =>
+  groupRules.flatMap((rule) =>
+    rule
+      .find(snapshot)
+      .filter(({ cannotTell }) => cannotTell === undefined)
+      .map(({ facts }) => [rule.code, facts["partition"]]),
+  );
+
+const told: OfEach = { k1: { openWrites }, k2: { transactions }, k3: { idleProducers } };
+
+describe("a transaction that has not ended in its partition", () => {
+  it("is open where a coordinator knows it, and hangs where one shows its producer without it", () => {
+    const snapshot = seen(told);
+    expect(standings(snapshot)).toEqual([
+      ["payments-0", "open"],
+      ["payments-1", "hanging"],
+    ]);
+    expect(found(snapshot)).toEqual([["kafka/TransactionHangs", "payments-1"]]);
+    expect(abortTransaction.targets(snapshot).map(({ target, objections }) => [target, objections[0]?.code])).toEqual([
+      ["payments-0", "kafka/transaction-open"],
+      ["payments-1", undefined],
+    ]);
+  });
+
+  it("hangs too where its producer has another one open by now", () => {
+    const other = transactions.replace('"producerId":0', '"producerId":1000');
+    expect(standings(seen({ k1: { openWrites }, k2: { transactions: other } }))[1]).toEqual(["payments-1", "hanging"]);
+  });
+
+  it("is not called hanging while a coordinator may still know it", () => {
+    const doubts: readonly (readonly [string, ReturnType<typeof seen>])[] = [
+      ["kafka/coordinators-unread", seen({ ...told, k2: { transactions: null } })],
+      // This login may not describe it, and nobody says so.
+      ["kafka/producer-untold", seen({ k1: { openWrites }, k2: { transactions } })],
+      // It began between two answers, or its coordinator is another one by now.
+      ["kafka/needs-two-readings", seen(told, { ...told, k1: {} })],
+      ["kafka/needs-two-readings", seen(told, { ...told, k3: {} })],
+    ];
+    for (const [why, snapshot] of doubts) {
+      expect(snapshot.transactions[1]?.standing).toMatchObject({ kind: "unsettled", reason: { code: why } });
+      expect(found(snapshot)).toEqual([]);
+      expect(abortTransaction.targets(snapshot)[1]?.objections).toHaveLength(1);
+    }
+  });
+
+  it("is aborted by the leader of its partition alone, and seen to have ended there", () => {
+    const snapshot = seen(told);
+    const { steps, goal } = abortTransaction.plan(snapshot, "payments-1");
+    const marker = { producerId: 1000, producerEpoch: 0, transactionResult: false, coordinatorEpoch: 0 };
+    expect(steps.map(({ node, effect }) => [node, "body" in effect ? effect.body : null])).toEqual([
+      ["k1", { markers: [{ ...marker, topics: [{ name: "payments", partitionIndexes: [1] }] }] }],
+    ]);
+    const missing = (now: ReturnType<typeof seen>) =>
+      goal.map(({ code, facts }) => kafkaJudges[code]?.(now, facts)?.code ?? "shown");
+    expect(missing(snapshot)).toEqual(["kafka/transaction-still-open"]);
+    expect(missing(seen({}))).toEqual(["shown"]);
+  });
+});

@@ -1,0 +1,59 @@
+import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { linuxProbes, parseHostFacts, parseKernelState } from "../../../../main/engine/linux/probes";
+import { readResponse } from "../../../../tools/record/case";
+
+const { ask } = linuxProbes.kernel;
+const script = ask.kind === "read" ? ask.script : "";
+
+describe("the kernel's state", () => {
+  it.skipIf(!existsSync("/proc/self/mountinfo"))("is read off this machine with builtins alone", () => {
+    // Without a PATH no program can be started.
+    const told = execFileSync("/bin/sh", ["-c", script], { encoding: "utf8", env: { PATH: "" } });
+    expect(parseKernelState(told).degradedArrays).toEqual([]);
+  });
+
+  it("tells which file systems are read-only against /etc/fstab, by their own options and not by those of one place", () => {
+    const { readOnly } =
+      parseKernelState(`mount 36 35 98:0 / /var/lib/data rw,relatime - ext4 /dev/sdb1 ro,errors=remount-ro
+mount 37 35 98:1 / /srv/my\\040data rw shared:1 - xfs /dev/sdc1 ro,attr2
+mount 38 35 98:2 / /boot ro,relatime - ext4 /dev/sda1 rw
+mount 39 35 98:3 / /mnt/old rw - ext4 /dev/sdd1 ro
+fstab /var/lib/data defaults
+fstab /srv/my\\040data noatime
+fstab /boot defaults
+fstab /mnt/old ro,noauto
+`);
+    expect(readOnly).toEqual(["/var/lib/data", "/srv/my data"]);
+  });
+
+  it("tells waiting and arrays that lack disks", () => {
+    expect(
+      parseKernelState(`pressure io some avg10=2.34 avg60=80.00 avg300=2.44 total=95958377
+pressure io full avg10=0.00 avg60=61.50 avg300=0.00 total=17768458
+raid Personalities : [raid1]
+raid md0 : active raid1 sdb1[1] sda1[0](F)
+raid 1953382464 blocks super 1.2 [2/1] [_U]
+raid md1 : active raid1 sdd1[1] sdc1[0]
+raid 976630464 blocks super 1.2 [2/2] [UU]
+raid md2 : inactive sde1[0](S)
+raid 976630464 blocks super 1.2
+`),
+    ).toEqual({
+      readOnly: [],
+      stalled: { io: 0.615, memory: null },
+      degradedArrays: ["md0 1/2"],
+      inactiveArrays: ["md2"],
+    });
+  });
+});
+
+it("tells how many connections the firewall tracks, where it tracks any", () => {
+  const recorded = readResponse("linux", "inodes-used", "e1", "facts");
+  expect(parseHostFacts(recorded).tracked).toBeNull();
+  expect(parseHostFacts(`${recorded.trimEnd()}\ntracked 250000 262144\n`).tracked).toEqual({
+    count: 250_000,
+    most: 262_144,
+  });
+});

@@ -1,0 +1,86 @@
+import { describe, expect, it } from "vitest";
+import { sentence } from "../../../contract/i18n/message";
+import { keepDown, type ReplacedMember } from "../../../main/engine/shared/keep-down";
+import { parseKeeper, type Keeper } from "../../../main/engine/shared/keeper";
+import { controlObjections, notServing, type Witnesses } from "../../../main/engine/shared/member-process";
+import type { Activity } from "../../../main/engine/shared/process-activity";
+import type { Reading } from "../../../main/probe/probe";
+
+function read<T>(value: T, takenAt = 0): Reading<T> {
+  const evidence = { id: "e", node: "a", ask: "it", outcome: "value", takenAt, tookMs: 1, rawBytes: 1 } as const;
+  return { kind: "value", value, evidence };
+}
+
+const running = read({ kind: "running", pid: 7, isStopped: false, ageMs: 60_000 } as const);
+const ran = (ranMicroseconds: number, takenAt: number): Reading<Activity> =>
+  read({ pid: 7, ranMicroseconds, clientCount: 2 }, takenAt);
+const silence = sentence("wire/silent", { service: "etcd", node: "a" });
+
+describe("a member that does not answer", () => {
+  const still: Witnesses = {
+    liveness: running,
+    activity: ran(90, 2_000),
+    activityBefore: ran(90, 1_000),
+    receivers: [],
+  };
+  const standing = (changed: Partial<Witnesses>, reason = silence): readonly unknown[] => {
+    const seen = notServing("etcd", "e1", reason, { ...still, ...changed });
+    return [seen.kind, "reason" in seen ? seen.reason.code : null];
+  };
+
+  it("is gone where its host shows no process, or where nothing of it ran between two looks", () => {
+    const refused = sentence("ssh/dial-refused", { node: "a" });
+    expect(standing({ liveness: read({ kind: "not-running" } as const) }, refused)).toEqual(["stopped", null]);
+    expect(standing({})).toEqual(["hung", "wire/silent"]);
+  });
+
+  it("is only silent after one look, while it works, and while others still receive from it", () => {
+    expect(standing({ activityBefore: undefined })).toEqual(["silent", "etcd/silent.once"]);
+    expect(standing({ activity: ran(91, 2_000) })).toEqual(["silent", "etcd/silent.works"]);
+    expect(standing({ receivers: ["e2"] })).toEqual(["silent", "etcd/silent.feeds"]);
+  });
+});
+
+describe("a replaced member", () => {
+  const keptBy = (keeper: Partial<Keeper>): ReplacedMember => ({
+    member: "e1",
+    node: "a",
+    site: { settings: { control: "systemd:etcd.service", account: "etcd" } },
+    standing: { kind: "stopped" },
+    liveness: read({ kind: "not-running" } as const),
+    keeper: read({
+      restartsAfterMs: 30_000,
+      isStarting: false,
+      startsAtBoot: true,
+      isMasked: false,
+      mayStop: "yes",
+      ...keeper,
+    }),
+  });
+
+  it("is not stopped where its unit is masked, for it would not start again, and the command that helps is told", () => {
+    const told = (state: string): Keeper =>
+      parseKeeper(
+        "systemd",
+        `Restart=no\nRestartUSec=100ms\nActiveState=active\nSubState=running\nUnitFileState=${state}\nmay=yes\n`,
+      );
+    const against = (state: string): unknown => controlObjections("etcd", keptBy(told(state)));
+    expect([against("enabled"), against("disabled")]).toEqual([[], []]);
+    const back = "systemctl unmask etcd.service";
+    for (const state of ["masked", "masked-runtime"])
+      expect(against(state)).toEqual([sentence("etcd/is-masked", { member: "e1", node: "a", back })]);
+  });
+
+  it("is kept down by its service manager, which is told before anybody is promoted", () => {
+    const { steps, goal, risk } = keepDown("etcd", keptBy({}));
+    expect(steps.map(({ title }) => title.code)).toEqual(["etcd/step.keepDown"]);
+    expect([goal.map(({ code }) => code), risk]).toEqual([["etcd/holds.kept-down"], undefined]);
+  });
+
+  it("is a person's risk where this login may not stop its service, and is watched for longer than that waits", () => {
+    const { steps, warnings, risk, watchMs } = keepDown("etcd", keptBy({ mayStop: "no" }));
+    expect([steps, risk]).toEqual([[], "R3"]);
+    expect(warnings.map(({ code }) => code)).toEqual(["etcd/warning.restarts-by-itself"]);
+    expect(watchMs).toBeGreaterThan(30_000);
+  });
+});

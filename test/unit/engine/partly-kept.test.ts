@@ -1,0 +1,26 @@
+import { expect, it } from "vitest";
+import { engines } from "../../../main/engine/registry";
+import { casesOf, replay } from "../../../tools/record/case";
+import { assessMembers } from "../../../tools/record/judged";
+
+const healthy = engines.flatMap((engine) =>
+  casesOf(engine.id)
+    .filter((name) => name.startsWith("healthy"))
+    .map((name) => ({ engine, id: engine.id, name })),
+);
+
+it.each(healthy)("$id, $name: a member that is not kept here makes a healthy cluster no worse", ({ engine, name }) => {
+  engine.open((opened) => {
+    const all = replay(opened, name);
+    for (const { site } of all) {
+      const kept = all.filter((one) => one.site.member !== site.member);
+      if (kept.length === 0) continue;
+      const { findings } = assessMembers(opened, name, kept);
+      const alarms = findings.filter(({ level }) => level === "critical" || level === "degraded");
+      expect(
+        alarms.map(({ code }) => code),
+        `without ${site.member}`,
+      ).toEqual([]);
+    }
+  });
+});

@@ -1,0 +1,146 @@
+import { describe, expect, it } from "vitest";
+import type { Assessment } from "../../../../contract/model/assessment";
+import { assessAltered, codesOf, offered } from "../../../support/altered";
+import type { Alter } from "../../../../tools/record/case";
+
+const found = ({ findings }: Assessment, code: string): readonly unknown[] =>
+  findings.filter((one) => one.code === code).map(({ level, reason }) => [level, reason?.code]);
+
+describe("a cluster that follows one elsewhere", () => {
+  const withLeader = (change: (status: string) => string): Assessment =>
+    assessAltered("patroni", "standby-cluster-unfed", (raw, probe, member) =>
+      probe === "status" && member === "t2" ? change(raw) : raw,
+    );
+  const saying = (state: string) => (status: string) =>
+    status.replace('"timeline": 1', `"replication_state": "${state}", "timeline": 1`);
+
+  it("is not taken for fed because its leader may restore from an archive", () => {
+    const doubt = [["unknown", "patroni/may-follow-archive"]];
+    expect(found(withLeader(saying("in archive recovery")), "patroni/StandbyClusterUnfed")).toEqual(doubt);
+    expect(found(withLeader(saying("streaming")), "patroni/StandbyClusterUnfed")).toEqual([]);
+  });
+
+  it("has replicas that lag behind its own leader", () => {
+    const ahead = withLeader((status) =>
+      saying("streaming")(status).replace(/(received_location|replayed_location)": \d+/g, '$1": 90000000000'),
+    );
+    expect(found(ahead, "patroni/ReplicaLagging")).toEqual([
+      ["degraded", undefined],
+      ["degraded", undefined],
+    ]);
+  });
+
+  it("has a leader whose replay may be paused", () => {
+    const paused = withLeader((status) => status.replace('"paused": false', '"paused": true'));
+    expect(codesOf(paused)).toContain("patroni/ReplayPaused");
+  });
+});
+
+describe("a member that is not kept here", () => {
+  it("may be the leader that all others name: nobody is said to be without one", () => {
+    const stranger: Alter = (raw, probe, member) => {
+      if (probe === "cluster")
+        return raw.replace(
+          '{"name": "t2", "role": "leader"',
+          '{"name": "t4", "role": "leader", "state": "running", "timeline": 1}, {"name": "t2", "role": "replica"',
+        );
+      return probe === "status" && member === "t2"
+        ? raw
+            .replace('"role": "master"', '"role": "replica"')
+            .replace(/"xlog": \{"location": (\d+)\}/, '"xlog": {"received_location": $1, "replayed_location": $1}')
+            .replace(/"replication": \[.*?\], /, "")
+        : raw;
+    };
+    const said = assessAltered("patroni", "healthy", stranger);
+    expect(said.level).toBe("unknown");
+    expect(found(said, "patroni/NoLeader")).toEqual([["unknown", "patroni/leader-not-kept-here"]]);
+  });
+
+  it("may be the synchronous replica", () => {
+    const stranger: Alter = (raw, probe) =>
+      probe === "cluster"
+        ? raw.replace(
+            '{"name": "t1", "role": "sync_standby"',
+            '{"name": "t4", "role": "sync_standby", "state": "running", "timeline": 2, "lag": 0}, {"name": "t1", "role": "replica"',
+          )
+        : raw;
+    const said = assessAltered("patroni", "healthy-synchronous", stranger);
+    expect(codesOf(said)).not.toContain("patroni/SynchronousMissing");
+    expect(found(said, "patroni/NoCandidate")).toEqual([["unknown", "patroni/candidates-not-seen"]]);
+    expect(said.tolerances.find(({ object }) => object.code === "patroni/tolerance.data")?.tolerates).toBe(1);
+  });
+});
+
+describe("a replica that Patroni is creating", () => {
+  const said = assessAltered("patroni", "healthy", (raw, probe, member) =>
+    probe === "status" && member === "t3" ? raw.replace('"state": "running"', '"state": "creating replica"') : raw,
+  );
+
+  it("is waited for, and not called a server that fails", () => {
+    expect(found(said, "patroni/ReplicaBeingCreated")).toEqual([["watch", undefined]]);
+    expect(codesOf(said)).not.toContain("patroni/ServerNotRunning");
+  });
+
+  it("is not copied a second time, nor ended", () => {
+    const onIt = offered(said).filter((one) => one.endsWith(" t3"));
+    expect(onIt).toEqual([]);
+  });
+});
+
+describe("a replica that follows a member that is not kept here", () => {
+  it("is not said to receive nothing", () => {
+    const cascade: Alter = (raw, probe, member) => {
+      if (probe === "cluster")
+        return raw.replace("]}", ', {"name": "t4", "role": "replica", "state": "streaming", "timeline": 1}]}');
+      // The recording is older than the line about who receives.
+      if (probe === "postmaster" && member === "t3")
+        return raw.replace("seen", "child postgres: lab: walreceiver streaming 0/4000000\nseen");
+      return probe === "status" && member === "t2"
+        ? raw.replace(/\{"usename": "replicator", "application_name": "t3".*?\}, /, "")
+        : raw;
+    };
+    expect(codesOf(assessAltered("patroni", "healthy", cascade))).toEqual(["patroni/MemberUnknownHere"]);
+  });
+});
+
+describe("the first member, which tells otherwise than the others,", () => {
+  it("is believed in no setting", () => {
+    const said = assessAltered("patroni", "healthy", (raw, probe, member) =>
+      probe === "settings" && member === "t1" ? raw.replace('"ttl": 20', '"ttl": 20, "synchronous_mode": true') : raw,
+    );
+    expect(codesOf(said)).toEqual([]);
+  });
+
+  it("is believed in no list of members where it asks another store", () => {
+    const elsewhere: Alter = (raw, probe, member) => {
+      if (member !== "t1") return raw;
+      if (probe === "status") return raw.replace('"role": "replica"', '"role": "master"');
+      const own = '{"members": [{"name": "t1", "role": "leader", "state": "running", "timeline": 1}]}';
+      return probe === "cluster" ? raw.replace(/\{"members": .*/, own) : raw;
+    };
+    const said = assessAltered("patroni", "healthy", elsewhere);
+    expect(codesOf(said)).toContain("patroni/TwoPrimaries");
+    expect(codesOf(said)).not.toContain("patroni/NotListed");
+  });
+});
+
+describe("members of two database clusters", () => {
+  const ofAnother = (who: string): Assessment =>
+    assessAltered("patroni", "healthy", (raw, probe, member) =>
+      probe === "status" && member === who
+        ? raw.replace(/("database_system_identifier": )"\d+"/, '$1"7700000000000000001"')
+        : raw,
+    );
+  const oddIn = ({ findings }: Assessment): unknown =>
+    findings.find(({ code }) => code === "patroni/SystemIdentifierDiffers")?.facts["odd"];
+
+  it("are told apart by what most hold, and only the odd one is copied anew", () => {
+    expect(oddIn(ofAnother("t3"))).toBe("t3");
+    expect(offered(ofAnother("t3"))).toContain("patroni/reinitialize t3");
+  });
+
+  it("are never copied from a leader that was created anew: they hold the only copy of the old data", () => {
+    expect(oddIn(ofAnother("t2"))).toBe("t2");
+    expect(offered(ofAnother("t2")).filter((one) => one.startsWith("patroni/reinitialize"))).toEqual([]);
+  });
+});

@@ -1,0 +1,296 @@
+import { describe, expect, it } from "vitest";
+import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { MemberStatus } from "../../../../main/engine/patroni/answers";
+import { patroniHealth } from "../../../../main/engine/patroni/health";
+import { patroniProbes } from "../../../../main/engine/patroni/probes";
+import { failover } from "../../../../main/engine/patroni/recovery/failover";
+import { fenceOldLeader } from "../../../../main/engine/patroni/recovery/fence";
+import { holds, patroniJudges } from "../../../../main/engine/patroni/recovery/judges";
+import { restartPatroni } from "../../../../main/engine/patroni/recovery/restart-patroni";
+import { restartMember } from "../../../../main/engine/patroni/recovery/restart-server";
+import { switchover } from "../../../../main/engine/patroni/recovery/switchover";
+import { synchronousOff, synchronousOn } from "../../../../main/engine/patroni/recovery/synchronous";
+import { patroniSettings } from "../../../../main/engine/patroni/settings";
+import { lagBytes, snapshotMembers, soleLeader, type PatroniSnapshot } from "../../../../main/engine/patroni/snapshot";
+import { replay, type Alter } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof patroniProbes>>[];
+
+const parts = { id: "patroni", settings: patroniSettings, probes: patroniProbes };
+/** A recording; what is changed in it below is what no lab shows on demand. */
+const recorded = (name: string, alter?: Alter): Members =>
+  replay(parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof patroniProbes>, unknown>, name, alter);
+
+/** Members whose own word is changed, by place. */
+function saying(members: Members, change: (status: MemberStatus, index: number) => Partial<MemberStatus>): Members {
+  return members.map((one, index) => {
+    const { status } = one.readings;
+    if (status.kind !== "value") return one;
+    return {
+      ...one,
+      readings: {
+        ...one.readings,
+        status: { ...status, value: { ...status.value, ...change(status.value, index) } },
+      },
+    };
+  });
+}
+
+/** Synchronous mode with these synchronous replicas, as the store lists them. */
+function synchronous(members: Members, names: readonly string[]): Members {
+  return members.map((one) => {
+    const { settings, cluster } = one.readings;
+    const list = (view: NonNullable<PatroniSnapshot["view"]>) => ({
+      ...view,
+      members: view.members.map((listed) =>
+        names.includes(listed.name) ? { ...listed, role: "sync_standby" } : listed,
+      ),
+    });
+    return {
+      ...one,
+      readings: {
+        ...one.readings,
+        ...(settings.kind === "value" && {
+          settings: { ...settings, value: { ...settings.value, isSynchronous: true } },
+        }),
+        ...(cluster.kind === "value" && { cluster: { ...cluster, value: list(cluster.value) } }),
+      },
+    };
+  });
+}
+
+const replicasOf = (snapshot: PatroniSnapshot): readonly string[] =>
+  snapshot.members.filter(({ standing }) => standing.kind === "replica").map(({ member }) => member);
+const reasonsOf = (snapshot: PatroniSnapshot, member: string): readonly string[] =>
+  failover
+    .targets(snapshot)
+    .find(({ target }) => target === member)
+    ?.objections.map(({ code }) => code) ?? ["not a target"];
+const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
+
+describe("a failover", () => {
+  const without = recorded("no-leader");
+  const [first = "", second = ""] = replicasOf(snapshotMembers(without));
+
+  it("goes to the replica that has more, also when it was started anew and has received nothing since", () => {
+    const restarted = saying(without, (status, index) =>
+      without[index]?.site.member === first
+        ? { receivedBytes: 0, replayedBytes: (status.replayedBytes ?? 0) + 4096 }
+        : {},
+    );
+    const snapshot = snapshotMembers(restarted);
+    expect(reasonsOf(snapshot, first)).toEqual([]);
+    expect(reasonsOf(snapshot, second)).toEqual(["patroni/another-has-more"]);
+  });
+
+  it("goes to a synchronous replica where there is one, and warns where there is none", () => {
+    const withOne = snapshotMembers(synchronous(without, [second]));
+    expect(reasonsOf(withOne, first)).toEqual(["patroni/another-is-synchronous"]);
+    expect(reasonsOf(withOne, second)).toEqual([]);
+    const withNone = snapshotMembers(synchronous(without, []));
+    expect(reasonsOf(withNone, first)).toEqual([]);
+    expect(codes(failover.plan(withNone, first).warnings)).toContain("patroni/warning.commits-lost");
+  });
+
+  it("is not offered to a replica whose replay is paused before version 13: it would stay one", () => {
+    const paused = (serverVersion: number): PatroniSnapshot =>
+      snapshotMembers(saying(without, () => ({ serverVersion, isReplayPaused: true })));
+    expect(reasonsOf(paused(120_022), first)).toContain("patroni/replay-paused-holds");
+    expect(reasonsOf(paused(130_000), first)).toEqual([]);
+  });
+
+  it("is done only when every other member is seen to take no writes", () => {
+    const goal = failover.plan(snapshotMembers(without), first).goal;
+    const others = without.map(({ site }) => site.member).filter((member) => member !== first);
+    expect(goal).toEqual([holds.leads(first), ...others.map((member) => holds.takesNoWrites(member))]);
+  });
+});
+
+describe("while Patroni is paused", () => {
+  const paused = snapshotMembers(recorded("paused"));
+  const [replica = ""] = replicasOf(paused);
+
+  it("a switchover says that nobody steps in", () => {
+    expect(codes(switchover.plan(paused, replica).warnings)).toContain("patroni/warning.paused-meanwhile");
+  });
+
+  it("stopping Patroni is not said to stop its server", () => {
+    expect(restartPatroni.plan(paused, replica).warnings).toEqual([]);
+    const healthy = snapshotMembers(recorded("healthy"));
+    expect(codes(restartPatroni.plan(healthy, replicasOf(healthy)[0] ?? "").warnings)).toEqual([
+      "patroni/warning.server-stops-too",
+    ]);
+  });
+
+  it("restarting the leader's server is not said to promote another", () => {
+    const leader = soleLeader(paused)?.member ?? "";
+    expect(codes(restartMember.plan(paused, leader).warnings)).toEqual([
+      "patroni/warning.writes-stop",
+      "patroni/warning.paused-meanwhile",
+    ]);
+  });
+
+  it("it is not paused for all before every member has taken it in", () => {
+    const late = snapshotMembers(saying(recorded("paused"), (_, index) => (index === 1 ? { isPaused: false } : {})));
+    expect(patroniJudges["patroni/holds.paused"]?.(paused, {})).toBeNull();
+    expect(patroniJudges["patroni/holds.paused"]?.(late, {})?.code).toBe("patroni/is-not-paused");
+    expect(patroniJudges["patroni/holds.not-paused"]?.(late, {})?.code).toBe("patroni/is-paused");
+  });
+});
+
+describe("a replica that receives nothing", () => {
+  it("is said to hold up what stops the leader's server", () => {
+    const lagging = snapshotMembers(recorded("replica-lagging"));
+    const behind = lagging.members.find((one) => (lagBytes(lagging, one) ?? 0) > 1_048_576)?.member ?? "";
+    const other = replicasOf(lagging).find((one) => one !== behind) ?? "";
+    const waits = { code: "patroni/warning.stop-waits", facts: { members: behind } };
+    expect(switchover.plan(lagging, other).warnings).toContainEqual(waits);
+    expect(restartMember.plan(lagging, soleLeader(lagging)?.member ?? "").warnings).toContainEqual(waits);
+    expect(codes(restartMember.plan(lagging, other).warnings)).toEqual([]);
+    const healthy = snapshotMembers(recorded("healthy"));
+    expect(codes(switchover.plan(healthy, replicasOf(healthy)[0] ?? "").warnings)).toEqual([
+      "patroni/warning.writes-stop",
+      "patroni/warning.link-may-break",
+    ]);
+  });
+});
+
+describe("a restart of a server", () => {
+  it("is asked of Patroni for a replica as a replica, so that one promoted meanwhile is left alone", () => {
+    const healthy = snapshotMembers(recorded("healthy"));
+    const bodyOf = (member: string): unknown => {
+      const effect = restartMember.plan(healthy, member).steps[0]?.effect;
+      return effect?.kind === "http" ? effect.body : null;
+    };
+    expect(bodyOf(replicasOf(healthy)[0] ?? "")).toBe('{"role":"replica"}');
+    expect(bodyOf(soleLeader(healthy)?.member ?? "")).toBe("{}");
+  });
+});
+
+describe("a Patroni that does not answer", () => {
+  const hung = recorded("leader-hung");
+  const silent = hung.find(({ readings }) => readings.status.kind !== "value")?.site.member ?? "";
+  /** Two looks between which its processes ran for so long. */
+  const lookedAtTwice = (microseconds: number): PatroniSnapshot =>
+    snapshotMembers(
+      hung.map((one): Members[number] => {
+        const { evidence } = one.readings.liveness;
+        const ran = (ranMicroseconds: number, takenAt: number) =>
+          ({
+            kind: "value",
+            value: { pid: 101, ranMicroseconds, clientCount: 0 },
+            evidence: { ...evidence, takenAt },
+          }) as const;
+        if (one.site.member !== silent) return one;
+        const readings = { ...one.readings, activity: ran(500 + microseconds, 2_000) };
+        return { ...one, readings, previous: { ...one.readings, activity: ran(500, 1_000) } };
+      }),
+    );
+  const standingIn = (snapshot: PatroniSnapshot): string | undefined =>
+    snapshot.members.find(({ member }) => member === silent)?.standing.kind;
+
+  it("is hung only when nothing of it ran between two looks, and its server is then known to be unguarded", () => {
+    expect([snapshotMembers(hung), lookedAtTwice(40), lookedAtTwice(0)].map(standingIn)).toEqual([
+      "silent",
+      "silent",
+      "hung",
+    ]);
+    const found = patroniHealth.filter(({ find }) => find(lookedAtTwice(0)).length > 0).map(({ code }) => code);
+    expect(found).toEqual(["patroni/PrimaryUnguarded", "patroni/PatroniHung"]);
+  });
+
+  it("is ended by its service manager, which would start it again at once, and started anew", () => {
+    const { steps } = restartPatroni.plan(lookedAtTwice(0), silent);
+    expect(codes(steps.map(({ title }) => title))).toEqual(["patroni/step.kill", "patroni/step.start"]);
+    expect(JSON.stringify(steps[0]?.effect)).toContain("systemctl stop");
+  });
+});
+
+describe("a PostgreSQL that did not answer its own Patroni", () => {
+  it("is not called down while its host shows it, and nothing is offered on it", () => {
+    const healthy = recorded("healthy");
+    const [replica = ""] = replicasOf(snapshotMembers(healthy));
+    const now = snapshotMembers(
+      saying(healthy, (_, index) => (healthy[index]?.site.member === replica ? { state: "unknown" } : {})),
+    );
+    expect(now.members.find(({ member }) => member === replica)?.standing.kind).toBe("silent");
+    expect(patroniHealth.filter(({ find }) => find(now).length > 0).map(({ code }) => code)).toEqual([
+      "patroni/MemberNotRead",
+    ]);
+    const objections = restartPatroni.targets(now).find(({ target }) => target === replica)?.objections ?? [];
+    expect(codes(objections)).toEqual(["patroni/not-read"]);
+  });
+});
+
+describe("a planned switchover", () => {
+  it("goes only to a replica that streams from the leader itself, for whom its server waits when it stops", () => {
+    const healthy = recorded("healthy");
+    const [replica = ""] = replicasOf(snapshotMembers(healthy));
+    const cut = snapshotMembers(
+      saying(healthy, ({ replication }) => ({ replication: replication.filter(({ name }) => name !== replica) })),
+    );
+    const objections = switchover.targets(cut).find(({ target }) => target === replica)?.objections ?? [];
+    expect(codes(objections)).toEqual(["patroni/does-not-stream"]);
+    const [step] = switchover.plan(cut, replica).steps;
+    expect(step?.preconditions).toContainEqual(holds.streamsFromLeader(replica));
+    expect(patroniJudges["patroni/holds.streams-from-leader"]?.(cut, { member: replica })?.code).toBe(
+      "patroni/does-not-stream",
+    );
+  });
+
+  it("names no loss in synchronous mode, where all that is acknowledged is on the candidate", () => {
+    const healthy = recorded("healthy");
+    const [replica = ""] = replicasOf(snapshotMembers(healthy));
+    const snapshot = snapshotMembers(synchronous(healthy, [replica]));
+    expect(codes(switchover.plan(snapshot, replica).warnings)).not.toContain("patroni/warning.link-may-break");
+  });
+
+  it("says which one it takes the place of", () => {
+    const snapshot = snapshotMembers(recorded("settings-odd"));
+    expect(codes(switchover.plan(snapshot, replicasOf(snapshot)[0] ?? "").warnings)).toContain(
+      "patroni/warning.scheduled-is-dropped",
+    );
+  });
+});
+
+describe("synchronous mode", () => {
+  const stepWith = (mode: string, action: typeof synchronousOn) => {
+    const set: Alter = (raw, probe) => (probe === "settings" ? raw.replace('"ttl": 20', `"ttl": 20${mode}`) : raw);
+    const [step] = action.plan(snapshotMembers(recorded("healthy", set)), "lab").steps;
+    const bodyOf = (effect: unknown): unknown => (effect as { readonly body?: string } | undefined)?.body;
+    const undo = step?.undo.kind === "by" ? step.undo : undefined;
+    return { sent: bodyOf(step?.effect), undone: bodyOf(undo?.effect), times: [step?.deadlineMs, undo?.deadlineMs] };
+  };
+
+  it.each([
+    [', "synchronous_mode": "quorum"', synchronousOff, null, "quorum"],
+    [', "synchronous_mode": "on"', synchronousOff, null, "on"],
+    [', "synchronous_mode": true', synchronousOff, null, true],
+    [', "synchronous_mode": false', synchronousOn, true, false],
+    ["", synchronousOn, true, null],
+  ])("is put back as it was set%s", (mode, action, sent, undone) => {
+    const body = (value: unknown): string => JSON.stringify({ synchronous_mode: value });
+    expect(stepWith(mode, action)).toMatchObject({ sent: body(sent), undone: body(undone) });
+  });
+
+  it("is given the time of two of the leader's loops, which may take thirty seconds each, both ways", () => {
+    for (const action of [synchronousOn, synchronousOff])
+      for (const time of stepWith("", action).times) expect(time).toBeGreaterThan(60_000);
+  });
+});
+
+describe("the only synchronous replica", () => {
+  it("is not restarted without saying what waits or may be lost", () => {
+    const healthy = recorded("healthy");
+    const [replica = ""] = replicasOf(snapshotMembers(healthy));
+    const snapshot = snapshotMembers(synchronous(healthy, [replica]));
+    expect(codes(restartMember.plan(snapshot, replica).warnings)).toEqual([
+      "patroni/warning.not-synchronous-meanwhile",
+    ]);
+  });
+});
+
+it("leaves it to a person to fence a server that works and tells no timeline", () => {
+  const { risk, warnings } = fenceOldLeader.plan(snapshotMembers(recorded("split-view")), "t2");
+  expect([risk, warnings.at(-1)?.code]).toEqual(["R3", "patroni/warning.timeline-unread"]);
+});

@@ -1,0 +1,90 @@
+import { execFileSync, spawn } from "node:child_process";
+import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { sentence } from "../../../../contract/i18n/message";
+import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import { managersProbe } from "../../../../main/engine/postgresql/other-managers";
+import { postgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
+import { failover } from "../../../../main/engine/postgresql/recovery/failover";
+import { restart } from "../../../../main/engine/postgresql/recovery/restart";
+import { switchover } from "../../../../main/engine/postgresql/recovery/switchover";
+import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
+import { snapshotServers, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import { replay } from "../../../../tools/record/case";
+
+const parts = { id: "postgresql", settings: postgresqlSettings, probes: postgresqlProbes };
+/** On pg-3; null where its host hides the processes of others. */
+const managedBy = (name: string, managers: readonly string[] | null): ServersSnapshot => {
+  const members: readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] = replay(
+    parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>,
+    name,
+  );
+  return snapshotServers(
+    members.map((one): (typeof members)[number] => {
+      const { evidence } = one.readings.liveness;
+      const value = one.site.member === "pg-3" ? managers : [];
+      const read: typeof one.readings.managers =
+        value === null
+          ? { kind: "not-there", reason: sentence("probe/processes-hidden"), evidence }
+          : { kind: "value", value, evidence };
+      return { ...one, readings: { ...one.readings, managers: read } };
+    }),
+  );
+};
+
+it("a tool that may promote a server by itself is named before the primary goes, and is a person's risk", () => {
+  const said = (managers: readonly string[]): unknown =>
+    [
+      failover.plan(managedBy("primary-killed", managers), "pg-2"),
+      switchover.plan(managedBy("healthy", managers), "pg-2"),
+      restart.plan(managedBy("healthy", managers), "pg-1"),
+      restart.plan(managedBy("healthy", managers), "pg-2"),
+    ].map(({ warnings, risk }) => [
+      warnings.find(({ code }) => code === "postgresql/warning.other-managers")?.facts["managers"],
+      risk,
+    ]);
+  const none = [undefined, undefined];
+  const named = ["repmgrd (pg-3)", "R3"];
+  expect([said([]), said(["repmgrd"])]).toEqual([
+    [none, none, none, none],
+    [named, named, named, none],
+  ]);
+});
+
+it("a host that hides its processes is named where the primary goes, for one of them may be such a tool", () => {
+  const said = (managers: readonly string[] | null): unknown =>
+    [
+      failover.plan(managedBy("primary-killed", managers), "pg-2"),
+      switchover.plan(managedBy("healthy", managers), "pg-2"),
+      restart.plan(managedBy("healthy", managers), "pg-1"),
+      restart.plan(managedBy("healthy", managers), "pg-2"),
+    ].map(({ warnings }) => warnings.find(({ code }) => code === "postgresql/warning.managers-not-seen")?.facts);
+  const named = { nodes: "pg-3" };
+  expect(said(null)).toEqual([named, named, named, undefined]);
+  expect(said([])).toEqual([undefined, undefined, undefined, undefined]);
+});
+
+it.runIf(process.platform === "linux")("it is found by its process", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "evenkeel-managers-"));
+  const { ask, parse } = managersProbe;
+  const found = (): unknown =>
+    parse(execFileSync("/bin/sh", ["-c", ask.kind === "read" ? ask.script : ""], { encoding: "utf8" }));
+  const program = join(directory, "repmgrd");
+  copyFileSync(
+    execFileSync("/bin/sh", ["-c", "readlink -f $(command -v sleep)"], { encoding: "utf8" }).trim(),
+    program,
+  );
+  const before = found();
+  const manager = spawn(program, ["60"], { argv0: "sleep" });
+  const ended = new Promise((done) => manager.once("exit", done));
+  try {
+    await new Promise((done) => manager.once("spawn", done));
+    expect([before, found()]).toEqual([[], ["repmgrd"]]);
+  } finally {
+    manager.kill();
+    await ended;
+    rmSync(directory, { recursive: true });
+  }
+});

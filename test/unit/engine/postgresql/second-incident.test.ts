@@ -1,0 +1,295 @@
+// Recordings of real servers, changed to show what happens when a second fault meets the remains of a first.
+import { describe, expect, it } from "vitest";
+import { sentence } from "../../../../contract/i18n/message";
+import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import { postgresqlHealth } from "../../../../main/engine/postgresql/health";
+import { postgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
+import { failover, failoverOnAttestation } from "../../../../main/engine/postgresql/recovery/failover";
+import { fencePrimary } from "../../../../main/engine/postgresql/recovery/fence-primary";
+import { postgresqlJudges } from "../../../../main/engine/postgresql/recovery/judges";
+import { lostPrimary } from "../../../../main/engine/postgresql/recovery/lost-primary";
+import { rebuild, rewind } from "../../../../main/engine/postgresql/recovery/rewind";
+import { switchover } from "../../../../main/engine/postgresql/recovery/switchover";
+import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
+import { snapshotServers } from "../../../../main/engine/postgresql/snapshot";
+import { replay } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[];
+
+const engine = { id: "postgresql", settings: postgresqlSettings, probes: postgresqlProbes };
+const load = (name: string): Members =>
+  replay(engine as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
+const [healthy, killed] = [load("healthy"), load("primary-killed")] as const;
+
+/** Merges objects into the values of a member's readings, and replaces other values. */
+function change(members: Members, name: string, values: Record<string, unknown>): Members {
+  return members.map((one) => {
+    if (one.site.member !== name) return one;
+    const changed = Object.entries(values).map(([probe, value]) => {
+      const reading = one.readings[probe]!;
+      const isMerged = typeof value === "object" && !Array.isArray(value) && reading.kind === "value";
+      const merged = isMerged ? { ...(reading.value as object), ...value } : value;
+      return [probe, { kind: "value", value: merged, evidence: reading.evidence }] as const;
+    });
+    return { ...one, readings: { ...one.readings, ...Object.fromEntries(changed) } };
+  });
+}
+
+const find = (members: Members, name: string) => members.find(({ site }) => site.member === name)!;
+function readState(members: Members, name: string) {
+  const { state } = find(members, name).readings;
+  if (state.kind !== "value") throw new Error(`${name} did not answer`);
+  return state.value;
+}
+const listCodes = (sentences: readonly { code: string }[]) =>
+  sentences.map(({ code }) => code.replace("postgresql/", ""));
+const plan = (recovery: typeof failover, members: Members, target: string) =>
+  recovery.plan(snapshotServers(members), target);
+const listSteps = (planned: ReturnType<typeof plan>) =>
+  planned.steps.map(({ title }) => `${title.code.replace("postgresql/step.", "")} ${title.facts["member"]}`);
+const listTargets = (recovery: typeof failover, members: Members) =>
+  recovery
+    .targets(snapshotServers(members))
+    .map(({ target, objections }) => [target, ...listCodes(objections)].join(" "));
+const detect = (code: string, members: Members) =>
+  postgresqlHealth
+    .find((rule) => rule.code === code)!
+    .find(snapshotServers(members))
+    .map(({ facts }) => facts);
+
+describe("a failover after pg-3 missed the one from pg-1 to pg-2", () => {
+  const bothDown = killed.map((one) =>
+    one.site.member === "pg-2" ? { ...one, readings: find(killed, "pg-1").readings } : one,
+  );
+  const timelines = { "pg-1": 1, "pg-2": 2, "pg-3": 1 };
+  const members = Object.entries(timelines).reduce(
+    (all, [name, walTimeline]) => change(all, name, { walTimeline }),
+    bothDown,
+  );
+
+  it("takes the server with the latest timeline for the last primary", () => {
+    expect(lostPrimary(snapshotServers(members))?.member).toBe("pg-2");
+  });
+
+  it("is R3, names the loss, locks both former primaries and uses a new timeline number", () => {
+    const planned = plan(failover, members, "pg-3");
+    expect(planned.risk).toBe("R3");
+    expect(planned.warnings).toContainEqual(
+      sentence("postgresql/warning.missed-timeline", { member: "pg-3", primary: "pg-2", timeline: 2 }),
+    );
+    expect(listSteps(planned).slice(0, 3)).toEqual(["lock pg-2", "lock pg-1", "promote pg-3"]);
+    expect(JSON.stringify(planned.steps[2]?.effect)).toContain("00000002.history");
+  });
+
+  it("does not take a server for the last primary if a standby holds a later timeline", () => {
+    expect(lostPrimary(snapshotServers(change(members, "pg-3", { walTimeline: 3 })))).toBeNull();
+  });
+
+  it("prefers a standby on a later timeline to one with more bytes of an earlier one", () => {
+    const diverged = change(killed, "pg-2", { walTimeline: 1, state: { receiveBytes: 1 << 30 } });
+    const mixed = change(change(diverged, "pg-3", { walTimeline: 2 }), "pg-1", { walTimeline: 2 });
+    expect(listTargets(failover, mixed)).toEqual(["pg-3", "pg-2 another-on-later-timeline"]);
+  });
+});
+
+it("takes an unreachable server that the standbys follow for the last primary, not a stopped one on their timeline", () => {
+  const cutOff = load("primary-host-gone");
+  const stopped = cutOff.map((one) =>
+    one.site.member === "p3" ? { ...one, readings: find(killed, "pg-1").readings } : one,
+  );
+  const members = ["p2", "p3"].reduce((all, name) => change(all, name, { walTimeline: 1 }), stopped);
+  expect(lostPrimary(snapshotServers(members))?.member).toBe("p1");
+  expect(lostPrimary(snapshotServers(change(members, "p3", { walTimeline: 2 })))?.member).toBe("p3");
+});
+
+describe("standby names and synchronous commits", () => {
+  function rename(members: Members, name: string, to: string): Members {
+    const primaryConnection = readState(members, name).primaryConnection!.replace(name, to);
+    return change(members, name, { state: { primaryConnection } });
+  }
+  const renamed = rename(rename(healthy, "pg-2", "site_b"), "pg-3", "site_c");
+  const requiring = (members: Members, name: string, synchronousStandbyNames: string) =>
+    change(members, name, { state: { synchronousStandbyNames } });
+
+  it("keeps a follower's name and gives the old primary the unused one", () => {
+    const planned = plan(switchover, requiring(renamed, "pg-2", "ANY 2 (site_a, site_b, site_c)"), "pg-2");
+    const sentTo = (member: string) =>
+      JSON.stringify(planned.steps.filter(({ title }) => title.facts["member"] === member));
+    expect(sentTo("pg-3")).toContain("application_name=site_c");
+    expect(sentTo("pg-1")).toContain("application_name=site_a");
+    expect(listCodes(planned.goal)).toContain("holds.commits-complete");
+  });
+
+  it("refuses a switchover after which commits would hang", () => {
+    expect(listTargets(switchover, requiring(renamed, "pg-2", "x, y"))).toEqual(["pg-2 commits-would-hang", "pg-3"]);
+  });
+
+  it("warns if only the old primary is synchronous", () => {
+    const { warnings } = plan(switchover, requiring(renamed, "pg-1", "*"), "pg-2");
+    expect(listCodes(warnings)).toContain("warning.becomes-asynchronous");
+  });
+
+  it("switches synchronous replication off, at R3, only if a failover leaves too few standbys", () => {
+    expect(listSteps(plan(failover, requiring(killed, "pg-2", "ANY 1 (*)"), "pg-2"))).not.toContain(
+      "disableSynchronous pg-2",
+    );
+    const planned = plan(failover, requiring(killed, "pg-2", "ANY 2 (*)"), "pg-2");
+    expect([planned.risk, listSteps(planned)[2]]).toEqual(["R3", "disableSynchronous pg-2"]);
+  });
+
+  it("does not verify a primary whose commits wait", () => {
+    const check = (members: Members) =>
+      postgresqlJudges["postgresql/holds.commits-complete"]!(snapshotServers(members), { member: "pg-1" })?.code;
+    expect([check(healthy), check(load("synchronous-standby-missing"))]).toEqual([
+      undefined,
+      "postgresql/commits-wait",
+    ]);
+  });
+});
+
+describe("the choice of a successor", () => {
+  const paused = change(killed, "pg-2", { replay: { isPaused: true } });
+
+  it("ranks a paused or delayed standby last and makes its promotion R3", () => {
+    for (const members of [paused, change(killed, "pg-2", { replay: { delayMs: 3_600_000 } })]) {
+      expect(listTargets(failover, members)).toEqual(["pg-3", "pg-2"]);
+      expect(["pg-3", "pg-2"].map((target) => plan(failover, members, target).risk)).toEqual([undefined, "R3"]);
+    }
+  });
+
+  it("does not wait for a paused standby to stream from the new primary", () => {
+    const { goal, warnings } = plan(failover, paused, "pg-3");
+    expect(listCodes(goal)).not.toContain("holds.streams");
+    expect(listCodes(warnings)).toContain("warning.paused-follower");
+  });
+
+  it("refuses a standby that paused for a lower limit, and passes over it even if it has more WAL", () => {
+    const raised = change(paused, "pg-3", { state: { limits: { max_connections: 200 } } });
+    expect(listTargets(failover, raised)).toEqual(["pg-3", "pg-2 limit-too-low"]);
+    const planned = plan(failover, change(raised, "pg-2", { state: { receiveBytes: 1 << 30 } }), "pg-3");
+    expect([planned.risk, ...listCodes(planned.warnings)]).toEqual(
+      expect.arrayContaining(["R3", "warning.passes-over"]),
+    );
+    expect(listSteps(planned)).not.toContain("pointAt pg-2");
+  });
+});
+
+describe("a delayed standby", () => {
+  const delayed = change(healthy, "pg-2", { replay: { delayMs: 3_600_000 } });
+
+  it("is repointed without waiting for it to stream, and is no switchover target", () => {
+    const planned = plan(switchover, delayed, "pg-3");
+    expect(listSteps(planned)).toContain("pointAt pg-2");
+    const awaited = [...planned.goal, ...planned.steps.flatMap(({ postconditions }) => postconditions)];
+    expect(awaited).not.toContainEqual(sentence("postgresql/holds.streams", { member: "pg-2", primary: "pg-3" }));
+    expect(listTargets(switchover, delayed)).toEqual(["pg-2 is-delayed", "pg-3"]);
+  });
+
+  it("is not rebuilt while it waits out its delay", () => {
+    const waiting = change(delayed, "pg-2", { state: { receiver: null, receiveBytes: 2, replayBytes: 1 } });
+    expect(listTargets(rebuild, waiting)).toEqual(["pg-2 waits-out-delay"]);
+  });
+});
+
+it("names the databases whose unlogged tables a switchover empties", () => {
+  expect(plan(switchover, change(healthy, "pg-1", { unlogged: ["shop"] }), "pg-2").warnings).toContainEqual(
+    sentence("postgresql/warning.unlogged-tables", { member: "pg-1", databases: "shop" }),
+  );
+});
+
+it("takes a receiver as proof of a running primary only while its last message is recent", () => {
+  const cutOff = load("primary-host-gone");
+  const { host, port } = find(cutOff, "p1").site.settings;
+  const { takenAt } = find(cutOff, "p2").readings.state.evidence;
+  const listObjections = (receiverSilentMs: number, unreachableMs: number) => {
+    const receiver = { status: "streaming", senderHost: host, senderPort: port };
+    const reachability = {
+      state: "unreachable",
+      reason: sentence("ssh/silent"),
+      since: takenAt - unreachableMs,
+    } as const;
+    const members = change(cutOff, "p2", { state: { receiver, receiverSilentMs } });
+    const snapshot = snapshotServers(members.map((one) => (one.site.member === "p1" ? { ...one, reachability } : one)));
+    return listCodes(failoverOnAttestation.objections(snapshot));
+  };
+  expect(listObjections(500, 5_000)).toEqual(["standby-still-receives"]);
+  expect(listObjections(20_000, 60_000)).toEqual(["standby-still-receives"]);
+  expect(listObjections(12_000, 5_000)).toEqual([]);
+});
+
+describe("servers that answer while nothing moves", () => {
+  const twoPolls = (before: Members, now: Members): Members =>
+    now.map((one) => ({ ...one, previous: find(before, one.site.member).readings }));
+  const { writeBytes } = readState(healthy, "pg-1");
+  const waiting = (flushBytes: number) => change(healthy, "pg-1", { state: { flushBytes, diskWaitCount: 2 } });
+
+  it("reports sessions that wait for the disk only if the WAL stands still", () => {
+    expect(detect("postgresql/WritesStalled", twoPolls(waiting(1), waiting(1)))).toEqual([
+      { member: "pg-1", waiting: 2 },
+    ]);
+    expect(detect("postgresql/WritesStalled", twoPolls(waiting(1), waiting(2)))).toEqual([]);
+  });
+
+  it("reports a silent standby only if the primary has written since", () => {
+    const detectAt = (flushBytes: number) => {
+      const silent = change(healthy, "pg-2", {
+        state: { receiverSilentMs: 15_000, receiveBytes: writeBytes, replayBytes: 0 },
+      });
+      const members = change(silent, "pg-1", { state: { flushBytes } });
+      return detect("postgresql/StandbySilent", twoPolls(members, members));
+    };
+    expect(detectAt(writeBytes!)).toEqual([]);
+    expect(detectAt(writeBytes! + 100)).toMatchObject([{ member: "pg-2", upstream: "pg-1", bytes: 100 }]);
+  });
+});
+
+it("fences the primary on the older timeline at R2, and the newer one only at R3", () => {
+  const split = load("two-primaries").filter(({ site }) => site.member !== "pg-3");
+  expect(listTargets(fencePrimary, split)).toEqual(["pg-1", "pg-2"]);
+  expect(listSteps(plan(fencePrimary, split, "pg-1"))).toEqual(["lock pg-1", "stop pg-1"]);
+  expect(["pg-1", "pg-2"].map((target) => plan(fencePrimary, split, target).risk)).toEqual([undefined, "R3"]);
+});
+
+it("reports a standby that is not monitored, but no subscriber and no backup", () => {
+  const partial = healthy.filter(({ site }) => site.member !== "pg-3");
+  expect(detect("discover/MemberNotMonitored", partial)).toMatchObject([{ name: expect.stringMatching(/^pg-3@/) }]);
+  const other = { applicationName: "other", clientAddress: "192.0.2.1", state: "streaming", syncState: "async" };
+  const replication = [
+    { ...other, replayLagBytes: 0, isLogical: true },
+    { ...other, replayLagBytes: null },
+  ];
+  expect(detect("discover/MemberNotMonitored", change(healthy.slice(0, 1), "pg-1", { replication }))).toEqual([]);
+});
+
+it("keeps a follower's password on its host, and fetches the old primary's only when the step is sent", () => {
+  const members = ["pg-2", "pg-3"].reduce(
+    (all, name) => change(all, name, { state: { primaryConnectionHasPassword: true } }),
+    healthy,
+  );
+  expect(listTargets(switchover, members)).toEqual(["pg-2", "pg-3"]);
+  const fetched = plan(switchover, members, "pg-2").steps.flatMap(({ node, effect }) =>
+    effect.kind === "run" && effect.secretInput ? [[node, effect.secretInput.node]] : [],
+  );
+  expect(fetched).toEqual([["pg-1", "pg-2"]]);
+});
+
+it("refuses a rewind or a rebuild that is certain to fail", () => {
+  const stopped = load("standby-stopped");
+  const [name = ""] = listTargets(rewind, stopped);
+  expect(name).toMatch(/^pg-\d$/);
+  expect(listTargets(rewind, change(stopped, "pg-1", { state: { logsHints: false } }))).toEqual([
+    `${name} rewind-needs-hints`,
+  ]);
+  const localOnly = change(stopped, "pg-1", { isLocalOnlyUser: true });
+  expect(listTargets(rewind, localOnly)).toEqual([`${name} rewind-cannot-log-in`]);
+  expect(listTargets(rewind, change(localOnly, "pg-1", { rewindRoles: ["replicator"] }))).toEqual([name]);
+  const partial = change(stopped, name, { missingPrograms: ["pg_basebackup"] });
+  expect([listTargets(rewind, partial), listTargets(rebuild, partial)]).toEqual([[name], [`${name} program-missing`]]);
+});
+
+it("finds the lost primary in a primary_conninfo that lists every host", () => {
+  const settings = killed.map(({ site }) => site.settings).reverse();
+  const primaryConnection = `host=${settings.map(({ host }) => host).join()} port=${settings.map(({ port }) => port).join()} user=r`;
+  const members = ["pg-2", "pg-3"].reduce((all, name) => change(all, name, { state: { primaryConnection } }), killed);
+  expect(lostPrimary(snapshotServers(members))?.member).toBe("pg-1");
+});

@@ -1,0 +1,279 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { sentence } from "../../../../contract/i18n/message";
+import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Liveness } from "../../../../main/engine/postgresql/on-disk";
+import { historyScript, parseControlFile, parseHistory } from "../../../../main/engine/postgresql/on-disk";
+import { postgresqlProbes, type PostgresqlProbes, type ServerState } from "../../../../main/engine/postgresql/probes";
+import { failover } from "../../../../main/engine/postgresql/recovery/failover";
+import { postgresqlJudges } from "../../../../main/engine/postgresql/recovery/judges";
+import { startPrimary } from "../../../../main/engine/postgresql/recovery/start-primary";
+import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
+import { snapshotServers } from "../../../../main/engine/postgresql/snapshot";
+import { replay } from "../../../../tools/record/case";
+
+type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
+type Members = readonly Member[];
+type Read = Member["readings"];
+
+const parts = { id: "postgresql", settings: postgresqlSettings, probes: postgresqlProbes };
+const recorded = (name: string): Members =>
+  replay(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
+
+/** With other readings of some servers. */
+const having = (members: Members, names: readonly string[], change: (readings: Read) => Read): Members =>
+  members.map((one): Member => (names.includes(one.site.member) ? { ...one, readings: change(one.readings) } : one));
+const onTimeline = (members: Members, name: string, timeline: number): Members =>
+  having(members, [name], (readings) => ({
+    ...readings,
+    latestTimeline: { kind: "value", value: timeline, evidence: readings.latestTimeline.evidence },
+  }));
+const saying = (members: Members, name: string, change: Partial<ServerState>): Members =>
+  having(members, [name], (readings) => {
+    const { state } = readings;
+    return state.kind === "value"
+      ? { ...readings, state: { ...state, value: { ...state.value, ...change } } }
+      : readings;
+  });
+const onDisk = (members: Members, names: readonly string[], change: Partial<Liveness>): Members =>
+  having(members, names, (readings) => {
+    const { liveness } = readings;
+    if (liveness.kind !== "value") return readings;
+    return { ...readings, liveness: { ...liveness, value: { ...liveness.value, ...change } as Liveness } };
+  });
+const unseen = (members: Members, name: string): Members =>
+  having(members, [name], (readings) => {
+    const reason = sentence("ssh/unreachable", { node: name });
+    return {
+      ...readings,
+      state: { kind: "failed", reason, evidence: readings.state.evidence },
+      liveness: { kind: "failed", reason, evidence: readings.liveness.evidence },
+    };
+  });
+
+const inCycle = recorded("primary-killed");
+const identifier = inCycle.flatMap(({ readings: { state } }) =>
+  state.kind === "value" ? [state.value.systemIdentifier] : [],
+)[0]!;
+const receivedBytes = Math.min(
+  ...inCycle.flatMap(({ readings: { state } }) => (state.kind === "value" ? [state.value.receiveBytes ?? 0] : [])),
+);
+const closing = (members: Members, change: Partial<ReturnType<typeof parseControlFile>>): Members =>
+  having(members, ["pg-1"], (readings) => {
+    const value = { systemIdentifier: identifier, isShutDown: false, checkpointBytes: receivedBytes - 160, ...change };
+    return { ...readings, controlFile: { kind: "value", value, evidence: readings.controlFile.evidence } };
+  });
+/** What the looks of a recovery read beside what a cycle does. */
+const killed = closing(
+  ["pg-1", "pg-2", "pg-3"].reduce((members, name) => onTimeline(members, name, 1), inCycle),
+  {},
+);
+
+/** Whom it may act on, or the reasons not to. */
+function offered(members: Members): unknown {
+  const snapshot = snapshotServers(members);
+  const targets = startPrimary
+    .targets(snapshot)
+    .flatMap(({ target, objections }) =>
+      objections.length === 0 ? [target] : objections.map(({ code }) => code.replace("postgresql/", "")),
+    );
+  const general = startPrimary.objections(snapshot).map(({ code }) => code.replace("postgresql/", ""));
+  return general.length > 0 ? general : targets;
+}
+
+/** Why its step would not be sent. */
+function refusals(members: Members): readonly string[] {
+  const [step] = startPrimary.plan(snapshotServers(killed), "pg-1").steps;
+  const judged = (claim: Condition): readonly string[] => {
+    const why = postgresqlJudges[claim.code]?.(snapshotServers(members), claim.facts);
+    return why == null ? [] : [why.code.replace("postgresql/", "")];
+  };
+  return [...new Set((step?.preconditions ?? []).flatMap(judged))];
+}
+
+describe("starting a stopped primary again", () => {
+  it("is offered where every other server shows that nobody took its place, and brings its standbys back", () => {
+    expect([offered(inCycle), offered(killed), refusals(killed)]).toEqual([["pg-1"], ["pg-1"], []]);
+    const { steps, goal, warnings } = startPrimary.plan(snapshotServers(killed), "pg-1");
+    expect(steps.map(({ node, title }) => [node, title.code])).toEqual([["pg-1", "postgresql/step.start"]]);
+    expect(goal).toEqual([
+      { code: "postgresql/holds.sole-primary", facts: { member: "pg-1" } },
+      ...["pg-2", "pg-3"].map((member) => ({
+        code: "postgresql/holds.streams",
+        facts: { member, primary: "pg-1" },
+      })),
+    ]);
+    expect(warnings[0]?.code).toBe("postgresql/warning.recovers-first");
+    const shutDown = startPrimary.plan(snapshotServers(closing(killed, { isShutDown: true })), "pg-1");
+    expect(shutDown.warnings[0]?.code).toBe("postgresql/warning.was-shut-down");
+  });
+
+  it("is sent only where what a cycle does not read was read", () => {
+    expect(refusals(inCycle)).toHaveLength(1);
+  });
+
+  it("does not wait for a standby that did not follow it any more when it ended", () => {
+    const long = saying(killed, "pg-3", { receiveBytes: 1 << 24, replayBytes: 1 << 24 });
+    const { goal } = startPrimary.plan(snapshotServers(long), "pg-1");
+    expect(goal.map(({ facts }) => facts["member"])).toEqual(["pg-1", "pg-2"]);
+  });
+
+  it("is refused beside a primary, also one that was promoted since the plan", () => {
+    const promoted = saying(killed, "pg-2", { isInRecovery: false });
+    expect([offered(promoted), refusals(promoted)]).toEqual([["is-the-primary-now"], ["a-primary-is-there"]]);
+    expect(offered(recorded("standby-stopped"))).toEqual(["is-the-primary-now"]);
+  });
+
+  it("is refused while another server may be a primary", () => {
+    const blind = unseen(killed, "pg-3");
+    expect([offered(blind), refusals(blind)]).toEqual([["may-be-primary"], expect.arrayContaining(["may-be-primary"])]);
+  });
+
+  it("is refused where the one that is gone was a standby itself", () => {
+    expect(offered(onDisk(killed, ["pg-1"], { standbyMark: "" }))).toEqual(["was-standby"]);
+  });
+
+  it("is refused where its files are not seen, or it is not proven stopped", () => {
+    expect(offered(onDisk(killed, ["pg-1"], { isDirectoryClosed: true }))).toEqual(["role-not-seen"]);
+    expect(offered(unseen(killed, "pg-1"))).toEqual(["not-proven-stopped"]);
+  });
+
+  it("is refused where it is kept down, by a failover or by whomever", () => {
+    const locked = (lock: Liveness["locks"][number]): Members => onDisk(killed, ["pg-1"], { locks: [lock] });
+    expect((["own", "recovery.conf", "masked"] as const).map((lock) => offered(locked(lock)))).toEqual([
+      ["was-replaced"],
+      ["kept-down"],
+      ["kept-down"],
+    ]);
+    expect(refusals(locked("own"))).toEqual(["still-locked"]);
+    const untilBoot = having(killed, ["pg-1"], (readings) => ({
+      ...readings,
+      keeper: {
+        kind: "value",
+        value: { restartsAfterMs: null, isStarting: false, startsAtBoot: true, isMasked: true, mayStop: "yes" },
+        evidence: readings.keeper.evidence,
+      },
+    }));
+    expect(offered(untilBoot)).toEqual(["kept-down"]);
+  });
+
+  it("is refused where a standby knows of a later timeline: somebody was promoted, and may be gone again", () => {
+    const later = onTimeline(killed, "pg-3", 2);
+    expect([offered(later), refusals(later)]).toEqual([["knows-later-timeline"], ["knows-later-timeline"]]);
+  });
+
+  it("is refused where a standby receives from another server, or is set to", () => {
+    const elsewhere = { primaryConnection: "host=10.9.9.9 user=replicator" };
+    const fed = { ...elsewhere, receiver: { status: "streaming", senderHost: "10.9.9.9", senderPort: 5432 } };
+    for (const change of [elsewhere, fed]) {
+      const parted = saying(killed, "pg-3", change);
+      expect([offered(parted), refusals(parted)]).toEqual([["may-follow-another"], ["may-follow-another"]]);
+    }
+    const { host, port } = killed.find(({ site }) => site.member === "pg-1")!.site.settings;
+    const still = { receiver: { status: "streaming", senderHost: host, senderPort: port } };
+    expect(offered(saying(killed, "pg-3", still))).toEqual(["standby-still-receives"]);
+  });
+
+  it("is refused where it is hidden whom a standby receives from", () => {
+    expect(offered(saying(killed, "pg-3", { activity: null }))).toEqual(["sessions-not-seen"]);
+    expect(offered(saying(killed, "pg-3", { primaryConnection: null }))).toEqual(["connection-not-readable"]);
+  });
+
+  it("is refused where a standby holds other data than it: of a clone, or of another cluster", () => {
+    const before = receivedBytes - (8 << 20);
+    expect(offered(closing(killed, { isShutDown: true, checkpointBytes: before }))).toEqual(["has-other-wal"]);
+    expect(offered(closing(killed, { checkpointBytes: before }))).toEqual(["pg-1"]);
+    expect(offered(closing(killed, { systemIdentifier: "1" }))).toEqual(["other-cluster"]);
+  });
+
+  it("goes by the files where no standby runs: one server alone must be without a standby's mark", () => {
+    const stopped = recorded("standby-stopped").find(({ site }) => site.member === "pg-3")!;
+    const allStopped = killed.map((one): Member => {
+      if (one.site.member === "pg-1") return one;
+      const { state, liveness } = stopped.readings;
+      return { ...one, readings: { ...one.readings, state, liveness } };
+    });
+    const marked = onDisk(allStopped, ["pg-2", "pg-3"], { standbyMark: "" });
+    expect([offered(marked), refusals(marked)]).toEqual([["pg-1"], []]);
+    const promoted = onDisk(marked, ["pg-2"], { standbyMark: null });
+    expect([offered(promoted), refusals(promoted)]).toEqual([["any-was-primary"], ["either-was-primary"]]);
+    expect(refusals(onTimeline(promoted, "pg-2", 2))).toEqual(["knows-later-timeline"]);
+  });
+
+  it("starts a server that is alone", () => {
+    const alone = inCycle.filter(({ site }) => site.member === "pg-1");
+    expect([offered(alone), refusals(alone)]).toEqual([["pg-1"], []]);
+  });
+
+  it("is a person's risk where a slot tells of a standby that is not kept here", () => {
+    const { readings } = inCycle.find(({ site }) => site.member === "pg-1")!;
+    const own = readings.liveness.kind === "value" && "keptSlots" in readings.liveness.value;
+    const plan = startPrimary.plan(snapshotServers(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] })), "pg-1");
+    expect([own, plan.risk, plan.warnings[0]]).toEqual([
+      true,
+      "R3",
+      { code: "postgresql/warning.slots-of-others", facts: { primary: "pg-1", slots: "slot_far_away" } },
+    ]);
+    expect(startPrimary.plan(snapshotServers(killed), "pg-1").risk).toBeUndefined();
+  });
+
+  it("is a person's risk beside a tool that may promote another server meanwhile", () => {
+    const managed = having(killed, ["pg-3"], (readings) => ({
+      ...readings,
+      managers: { kind: "value", value: ["repmgrd"], evidence: readings.managers.evidence },
+    }));
+    const { risk, warnings } = startPrimary.plan(snapshotServers(managed), "pg-1");
+    expect([risk, warnings[0]?.code]).toEqual(["R3", "postgresql/warning.other-managers"]);
+  });
+});
+
+it("the latest timeline of a server is read from its history files, and is none where they are not seen", () => {
+  const data = mkdtempSync(join(tmpdir(), "evenkeel history-"));
+  const told = (): number => parseHistory(execFileSync("/bin/sh", ["-c", historyScript(data)], { encoding: "utf8" }));
+  try {
+    expect(told).toThrow();
+    mkdirSync(join(data, "pg_wal"));
+    writeFileSync(join(data, "pg_wal", "0000000B0000000000000003"), "");
+    const first = told();
+    for (const name of ["00000002", "0000000A", "00000009"]) writeFileSync(join(data, "pg_wal", `${name}.history`), "");
+    expect([first, told()]).toEqual([1, 10]);
+  } finally {
+    rmSync(data, { recursive: true });
+  }
+});
+
+describe("a failover in place of that start", () => {
+  const planned = (members: Members): readonly unknown[] => {
+    const { risk, warnings } = failover.plan(snapshotServers(members), "pg-2");
+    return [risk, ...warnings.filter(({ code }) => /lacks|slots-of-others/.test(code)).map(({ facts }) => facts)];
+  };
+
+  it("says how much is certainly lost where the standby lacks the last checkpoint, and is a person's risk", () => {
+    expect(planned(killed)).toEqual([undefined]);
+    expect(planned(closing(killed, { checkpointBytes: receivedBytes + 2 ** 30 }))).toEqual([
+      "R3",
+      { member: "pg-2", primary: "pg-1", bytes: expect.closeTo(2 ** 30, -4) as number },
+    ]);
+  });
+
+  it("is a person's risk too beside a slot that no known standby uses", () => {
+    expect(planned(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] }))).toEqual([
+      "R3",
+      { primary: "pg-1", slots: "slot_far_away" },
+    ]);
+  });
+});
+
+it("a control file tells whose data a server holds", () => {
+  // The lines above its parser.
+  expect(
+    parseControlFile(" 6b2414b1d6ac1217 000000002bd9aa51 0000000000000001\n 000000006b2414c7 0000000005000028\n"),
+  ).toEqual({
+    systemIdentifier: String(0x6b2414b1d6ac1217n),
+    isShutDown: true,
+    checkpointBytes: 0x5000028,
+  });
+});

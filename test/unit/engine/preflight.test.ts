@@ -1,0 +1,101 @@
+import { describe, expect, it } from "vitest";
+import { chooseTrials } from "../../../main/core/handlers/preflight-checks";
+import type { AnyEngine } from "../../../main/engine/engine";
+import { engines } from "../../../main/engine/registry";
+import { lookFrom } from "../../../main/recovery/execute/look";
+import { replay, type Alter } from "../../../tools/record/case";
+
+/** By recovery, the objection codes of each trial. A trial without objections must have steps and hold its own assumptions. */
+function planTrials(engine: AnyEngine, name: string, alter?: Alter): Record<string, readonly (readonly string[])[]> {
+  return engine.open((opened) =>
+    Object.fromEntries(
+      chooseTrials(opened, replay(opened, name, alter)).map(({ action, trials, blockers }) => {
+        const recovery = opened.recoveries.find((one) => one.action === action);
+        const results = trials.map(({ target, snapshot }) => {
+          const own = recovery?.targets(snapshot).find((one) => one.target === target);
+          if (recovery === undefined || own === undefined) return ["not offered"];
+          const objections = [...recovery.objections(snapshot), ...own.objections];
+          if (objections.length > 0) return objections.map(({ code }) => code);
+          const plan = recovery.plan(snapshot, target);
+          const unfounded = lookFrom(opened, snapshot).missing(plan.assumptions);
+          const late = [...(plan.objections ?? []), ...(unfounded === null ? [] : [unfounded])];
+          return plan.steps.length === 0 ? ["no steps"] : late.map(({ code }) => code);
+        });
+        return [action, [...results, ...blockers.map(({ code }) => [code])]];
+      }),
+    ),
+  );
+}
+
+function findEngine(id: string): AnyEngine {
+  const engine = engines.find((one) => one.id === id);
+  if (engine === undefined) throw new Error(`no engine ${id}`);
+  return engine;
+}
+
+/** Limits of the recordings: Redis's replicas had connected only seconds before, and the others predate probes or settings that recoveries need. */
+const ofRecording = [
+  "redis-cluster/failover: redis-cluster/linked-lately",
+  "redis-cluster/rolling-restart: redis-cluster/linked-lately",
+  "cassandra/clean-up: probe/not-told",
+  "cassandra/replace-node: probe/not-told",
+  "etcd/replace-member: etcd/directory-not-seen",
+  "hdfs/take-over: hdfs/lock-unread",
+  "hdfs/take-over: hdfs/no-tool",
+  "postgresql/start-primary: postgresql/data-directory-closed",
+];
+
+describe.each(engines.map((engine) => ({ id: engine.id, engine })))("preflight of a healthy $id", ({ engine }) => {
+  it("declares routine recoveries that exist", () => {
+    const routine = engine.open(({ preflight }) => preflight?.routine ?? []);
+    expect(routine).not.toEqual([]);
+    expect(routine.filter((action) => !engine.recoveries.includes(action))).toEqual([]);
+  });
+
+  it("finds nothing missing", () => {
+    const blocked = Object.entries(planTrials(engine, "healthy")).flatMap(([action, trials]) =>
+      trials.flat().map((code) => `${action}: ${code}`),
+    );
+    expect(blocked.filter((line) => !ofRecording.includes(line))).toEqual([]);
+  });
+
+  it("plans every start and every failover", () => {
+    const trials = planTrials(engine, "healthy");
+    const needed = engine.open(({ recoveries }) =>
+      recoveries.filter(({ action, byItself }) => byItself?.kind === "start" || action.endsWith("/failover")),
+    );
+    expect(needed.map(({ action }) => action).filter((action) => trials[action]?.length === 0)).toEqual([]);
+  });
+});
+
+describe("preflight", () => {
+  it("plans PostgreSQL's failover for each standby, and the ways back for the old primary", () => {
+    expect(planTrials(findEngine("postgresql"), "healthy")).toMatchObject({
+      "postgresql/failover": [[], []],
+      "postgresql/failover-on-attestation": [[], []],
+      "postgresql/start-standby": [[], []],
+      "postgresql/rejoin-as-standby": [[]],
+      "postgresql/rewind-to-primary": [[]],
+      "postgresql/drop-slot": [],
+    });
+  });
+
+  it.each([
+    "patroni/failover",
+    "redis-cluster/forced-failover",
+    "redis-cluster/takeover",
+    "redis-sentinel/failover-after-loss",
+    "etcd/replace-member",
+    "cassandra/replace-node",
+    "hdfs/take-over",
+  ])("simulates the outage that %s is for", (action) => {
+    expect(planTrials(findEngine(action.split("/")[0] ?? ""), "healthy")[action]?.length).toBeGreaterThan(0);
+  });
+
+  it("names an unsupported version for every recovery but the start of a stopped member", () => {
+    const trials = planTrials(findEngine("etcd"), "healthy", (raw) => raw.replaceAll("3.4.23", "3.7.0"));
+    const blocked = ["discover/version-not-recovered"];
+    expect(trials["etcd/restart-member"]).toEqual([blocked, blocked, blocked, [], [], []]);
+    expect(trials["etcd/clear-no-space"]?.flat()).toContain(blocked[0]);
+  });
+});

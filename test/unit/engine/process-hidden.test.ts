@@ -1,0 +1,25 @@
+import { expect, it } from "vitest";
+import { engines } from "../../../main/engine/registry";
+import { assessAltered, offered } from "../../support/altered";
+
+/** What each probe of a process answers to a login that does not see those of others, as where /proc is mounted with `hidepid`. */
+const hidden = (raw: string, probe: string): string =>
+  probe !== "liveness"
+    ? raw
+    : /^uptime /m.test(raw) && !/^running /.test(raw)
+      ? "uptime 812.90 1603.12\nhidden"
+      : "closed";
+
+it("nothing is stopped of which nobody could see that it has stopped: it would not be started again", () => {
+  const stopping = (alter?: typeof hidden): readonly string[] =>
+    engines.flatMap(({ id }) =>
+      offered(assessAltered(id, "healthy", alter ?? ((raw) => raw)))
+        // Patroni restarts its own server.
+        .filter(
+          (one) =>
+            /restart|move-leadership|resync/.test(one) && !/^patroni\/(?:restart-server|rolling-restart) /.test(one),
+        ),
+    );
+  expect(stopping().length).toBeGreaterThan(30);
+  expect(stopping(hidden)).toEqual([]);
+});

@@ -1,0 +1,73 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { fillingRules } from "../../../main/assess/filling-up";
+import type { AnyEngine } from "../../../main/engine/engine";
+import { engines, hostEngine } from "../../../main/engine/registry";
+import { casesOf, readExpected } from "../../../tools/record/case";
+import { changedAnswers, type Changed } from "../../support/changed-answers";
+import { assessCase } from "../../../tools/record/judged";
+
+const all: readonly AnyEngine[] = [hostEngine, ...engines];
+
+function engineOf(finding: string): AnyEngine {
+  const found = all.find(({ id }) => finding.startsWith(`${id}/`));
+  if (found === undefined) throw new Error(`no engine has the finding ${finding}`);
+  return found;
+}
+
+function findingsWith({ finding, recording, probe, figure, member }: Changed): readonly string[] {
+  const [there, instead] = figure;
+  let count = 0;
+  const assessment = engineOf(finding).open((engine) =>
+    assessCase(engine, recording, (raw, asked, who) => {
+      if (asked !== probe || (member !== undefined && who !== member) || !there.test(raw)) return raw;
+      there.lastIndex = 0;
+      count += 1;
+      return raw.replace(there, instead);
+    }),
+  );
+  expect(count).toBeGreaterThan(0);
+  return assessment.findings.map(({ code }) => code);
+}
+
+describe("what the lab cannot show on demand", () => {
+  it.each(changedAnswers)("$finding is found where one figure says so, and not as recorded", (changed) => {
+    expect(findingsWith({ ...changed, figure: [changed.figure[0], "$&"] })).not.toContain(changed.finding);
+    expect(findingsWith(changed)).toContain(changed.finding);
+  });
+});
+
+/** The findings that were seen: in a recorded case of any engine that has the rule, or on a changed answer. */
+const shown = new Set([
+  ...changedAnswers.map(({ finding }) => nameOf(finding)),
+  ...all.flatMap(({ id }) =>
+    casesOf(id).flatMap((name) => {
+      const expected = readExpected(id, name) as { readonly findings: readonly { code: string }[] };
+      return expected.findings.map(({ code }) => nameOf(code));
+    }),
+  ),
+]);
+
+function nameOf(finding: string): string {
+  return finding.slice(finding.indexOf("/") + 1);
+}
+
+describe("the alerts that an engine's community publishes", () => {
+  it.each(all.map(({ id }) => id))("%s: the README answers them, and each finding it names is shown", (id) => {
+    const readme = readFileSync(join("main/engine", id, "README.md"), "utf8");
+    const [, table = ""] = readme.split("\n## Published alerts\n");
+    const rows = table.split("\n").filter((line) => line.startsWith("|"));
+    expect(rows.length).toBeGreaterThan(5);
+    const ofEngines = all.flatMap((engine) => engine.open(({ health }) => health.map(({ code }) => code)));
+    const known = new Set([...ofEngines, ...fillingRules.map(({ code }) => code)].map(nameOf));
+    for (const row of rows.slice(2)) {
+      const [, , answer = "", by = ""] = row.split("|");
+      const named = [...answer.matchAll(/`(?:linux\/)?([A-Z][A-Za-z]+)`/g)].map(([, name = ""]) => name);
+      if (named.length === 0) expect(answer).toMatch(/\bnone\b|no finding/);
+      const texts = [...by.matchAll(/`(test\/[\w/.-]+)`/g)].map(([, file = ""]) => readFileSync(file, "utf8"));
+      const isShown = (name: string): boolean => shown.has(name) || texts.some((text) => text.includes(name));
+      expect(named.filter((name) => !known.has(name) || !isShown(name))).toEqual([]);
+    }
+  });
+});

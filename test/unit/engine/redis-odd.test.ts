@@ -1,0 +1,105 @@
+import { describe, expect, it } from "vitest";
+import type { Assessment } from "../../../contract/model/assessment";
+import { redisClusterHealth } from "../../../main/engine/redis-cluster/health";
+import { redisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
+import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
+import { snapshotCluster } from "../../../main/engine/redis-cluster/snapshot";
+import type { Engine } from "../../../main/engine/engine";
+import { assessAltered, codesOf } from "../../support/altered";
+import { replay, type Alter } from "../../../tools/record/case";
+
+/** Another value of a line in what INFO answers. */
+const withLine = (raw: string, name: string, value: string): string =>
+  raw.replace(new RegExp(String.raw`(\\n${name}:)[^\\]*`), `$1${value}`);
+
+const factsOf = ({ findings }: Assessment, code: string): readonly unknown[] =>
+  findings.filter((one) => one.code === code).map(({ level, facts }) => [level, facts["next"]]);
+
+describe("a save that failed on a master", () => {
+  const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: redisClusterProbes };
+  const failing = replay(
+    parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
+    "healthy",
+    (raw, probe, member) =>
+      probe === "info" && member === "r1" ? withLine(raw, "rdb_last_bgsave_status", "err") : raw,
+  );
+  const levelWith = (save: string, stops: string): unknown => {
+    const [first] = failing;
+    if (first === undefined) throw new Error("the recording has no member");
+    const probe = redisClusterProbes(first.site).saving;
+    const value = probe.parse(JSON.stringify(["save", save, "stop-writes-on-bgsave-error", stops]));
+    const told = failing.map((one) => ({
+      ...one,
+      readings: { ...one.readings, saving: { kind: "value" as const, value, evidence: one.readings.info.evidence } },
+    }));
+    const rule = redisClusterHealth.find(({ code }) => code === "redis-cluster/PersistenceFails");
+    return rule?.find(snapshotCluster(told)).map(({ level }) => level);
+  };
+
+  it("stops its writes where it is told to save and to stop, and else does not", () => {
+    expect(levelWith("3600 1", "yes")).toEqual(["critical"]);
+    expect(levelWith("3600 1", "no")).toEqual(["degraded"]);
+    expect(levelWith("", "yes")).toEqual(["watch"]);
+  });
+});
+
+it.each([
+  ["redis-cluster", "r5"],
+  ["redis-sentinel", "s2:6379"],
+])(
+  "%s: a replica that takes its first copy is waited for, and not looked into for a refused password",
+  (id, replica) => {
+    const copying: Alter = (raw, probe, member) =>
+      probe === "info" && member === replica
+        ? withLine(withLine(raw, "master_link_status", "down"), "master_sync_in_progress", "1")
+        : raw;
+    const codes = codesOf(assessAltered(id, "healthy", copying));
+    expect(codes).toContain(`${id}/ReplicaCopying`);
+    expect(codes).not.toContain(`${id}/ReplicaLinkDown`);
+  },
+);
+
+describe("sentinels", () => {
+  it("that hold a master for down which answers are most likely not let in", () => {
+    const said = assessAltered("redis-sentinel", "healthy", (raw, probe) =>
+      probe === "master" ? raw.replace('"flags","master"', '"flags","s_down,o_down,master"') : raw,
+    );
+    expect(factsOf(said, "redis-sentinel/ObjectivelyDown")).toEqual([["critical", "redis-sentinel/down.serves"]]);
+  });
+
+  it("that are all there and too few for the quorum are not to be started but asked for less", () => {
+    const said = assessAltered("redis-sentinel", "healthy", (raw, probe) => {
+      if (probe === "master") return raw.replace('"quorum","2"', '"quorum","4"');
+      return probe === "quorum"
+        ? '{"error":"NOQUORUM 3 usable Sentinels. Not enough available Sentinels to reach the specified quorum for this master"}'
+        : raw;
+    });
+    const [first] = said.findings.filter(({ code }) => code === "redis-sentinel/NoQuorum");
+    expect(first?.facts["command"]).toBe("SENTINEL SET mymaster quorum 2");
+  });
+
+  it.each([["s1"], ["s1", "s2", "s3"]])("that know nobody yet (%s …) are never advised a lower quorum", (...fresh) => {
+    const said = assessAltered("redis-sentinel", "healthy", (raw, probe, member) => {
+      if (!fresh.includes(member)) return raw;
+      if (probe === "master") return raw.replace('"num-other-sentinels","2"', '"num-other-sentinels","0"');
+      return probe === "quorum"
+        ? '{"error":"NOQUORUM 1 usable Sentinels. Not enough available Sentinels to reach the specified quorum for this master"}'
+        : raw;
+    });
+    expect(factsOf(said, "redis-sentinel/NoQuorum").map((one) => (one as readonly unknown[])[1])).toEqual(
+      fresh.map(() => "redis-sentinel/quorum.few"),
+    );
+  });
+});
+
+it("a node of Redis Cluster without an address is named by its id", () => {
+  const said = assessAltered("redis-cluster", "healthy", (raw, probe, member) =>
+    probe === "nodes" && member === "r1"
+      ? raw.replace(
+          /"$/,
+          String.raw`aaaa1bbd0b30a9d8b0d7c1d20ce60a1d9be3dd06 :0@0 slave,fail,noaddr - 1 1 0 disconnected\n"`,
+        )
+      : raw,
+  );
+  expect(said.findings.map(({ facts }) => facts["member"])).toContain("aaaa1bbd");
+});

@@ -1,0 +1,104 @@
+import { describe, expect, it } from "vitest";
+import { redisReplication } from "../../../main/engine/redis-replication";
+import { assessAltered, codesOf, offered } from "../../support/altered";
+import { replay, type Alter } from "../../../tools/record/case";
+import { assessMembers } from "../../../tools/record/judged";
+
+const id = "redis-replication";
+
+function plan(name: string, action: string, target: string, alter?: Alter) {
+  return redisReplication.open((engine) =>
+    engine.recoveries
+      .find((recovery) => recovery.action === `${id}/${action}`)!
+      .plan(engine.snapshot(replay(engine, name, alter)), target),
+  );
+}
+
+const listTitles = ({ steps }: ReturnType<typeof plan>) =>
+  steps.map(({ title }) => title.code.replace(`${id}/step.`, ""));
+const listFailovers = (alter: Alter) =>
+  offered(assessAltered(id, "leader-killed", alter)).filter((offer) => offer.includes("/failover"));
+const findCandidate = () => listFailovers((raw) => raw)[0]!.split(" ")[1]!;
+
+describe("a switchover", () => {
+  it("blocks writes with min-replicas-to-write before Redis 6.2, and demotes before it promotes", () => {
+    const old = plan("healthy", "switchover", "g2", (raw) =>
+      raw.replace("redis_version:7.0.15", "redis_version:5.0.14"),
+    );
+    expect(listTitles(old).slice(0, 4)).toEqual(["block", "repoint", "promote", "unblock"]);
+    expect(old.risk).toBe("R3");
+    expect(JSON.stringify(old.steps)).not.toContain("FAILOVER");
+  });
+
+  it("is refused if the new master would reject writes", () => {
+    const { objections } = plan("healthy", "switchover", "g2", (raw, probe) =>
+      probe === "replicasNeeded" ? raw.replaceAll('"0"', '"3"') : raw,
+    );
+    expect(objections).toMatchObject([{ code: `${id}/too-few-replicas` }]);
+  });
+
+  it("is refused if the replica accepts no connections from other hosts", () => {
+    const { objections } = plan("healthy", "switchover", "g2", (raw, probe) =>
+      probe === "announcedPing" ? '{"error":"DENIED Redis is running in protected mode"}' : raw,
+    );
+    expect(objections).toMatchObject([{ code: `${id}/master-unreachable` }]);
+  });
+
+  it("is refused if the old master would accept writes as a replica", () => {
+    const { objections } = plan("healthy", "switchover", "g2", (raw, probe) =>
+      probe === "config" ? `set replica-read-only no\n${raw}` : raw,
+    );
+    expect(objections).toMatchObject([{ code: `${id}/writable-replica` }]);
+  });
+
+  it("is a critical finding if it is still pending at the second poll", () => {
+    const alter: Alter = (raw, _, member) => (member === "g1" ? raw.replace("no-failover", "waiting-for-sync") : raw);
+    expect(codesOf(assessAltered(id, "healthy", alter))).toEqual([]);
+    const twice = redisReplication.open((engine) =>
+      assessMembers(
+        engine,
+        "healthy",
+        replay(engine, "healthy", alter).map((one) => ({ ...one, previous: one.readings })),
+      ),
+    );
+    expect(codesOf(twice)).toEqual([`${id}/SwitchoverPending`]);
+  });
+});
+
+describe("a failover", () => {
+  it("fences the old master before it promotes", () => {
+    const made = plan("leader-killed", "failover", findCandidate());
+    expect(listTitles(made).slice(0, 3)).toEqual(["saveFence", "keepDown", "promote"]);
+    expect(made.risk).toBeUndefined();
+  });
+
+  it("is R3 and says why if the fence cannot be saved", () => {
+    const made = plan("leader-killed", "failover", findCandidate(), (raw) => raw.replace(/^writable .*\n/m, ""));
+    expect(made.risk).toBe("R3");
+    expect(made.warnings.map(({ code }) => code)).toContain(`${id}/unsaved.read-only`);
+  });
+
+  it("offers only the replica that received the most", () => {
+    const behind = findCandidate();
+    const offers = listFailovers((raw, _, member) =>
+      member === behind ? raw.replace(/slave_repl_offset:\d+/, "slave_repl_offset:1") : raw,
+    );
+    expect(offers).toHaveLength(1);
+    expect(offers[0]).not.toContain(behind);
+  });
+
+  it("is refused while it is unknown whether a sentinel manages the servers", () => {
+    expect(
+      listFailovers((raw, probe) => (probe === "sentinelCount" ? '{"error":"ERR unknown command"}' : raw)),
+    ).toEqual([]);
+  });
+});
+
+it("a single server is green and tolerates no failure", () => {
+  const single = redisReplication.open((engine) => {
+    const members = replay(engine, "healthy", (raw) => raw.replace(/slave\d:ip=[^\\]*\\r\\n/g, ""));
+    return assessMembers(engine, "healthy", members.slice(0, 1));
+  });
+  expect([single.level, ...single.tolerances.map(({ tolerates }) => tolerates)]).toEqual(["ok", 0, 0]);
+  expect(offered(single)).toEqual([`${id}/restart-server g1`]);
+});

@@ -1,0 +1,36 @@
+import { describe, expect, it } from "vitest";
+import { assessAltered, codesOf, offered } from "../../../support/altered";
+import type { Alter } from "../../../../tools/record/case";
+
+/** s3 copies s2, which copies the master: sentinels take replicas from the master's INFO alone and do not know it. */
+const chained =
+  (priority: string, isKnown = false): Alter =>
+  (raw, probe, member) => {
+    if (probe === "info" && member === "s3:6379")
+      return raw.replace("master_host:198.18.2.21", "master_host:198.18.2.22");
+    if (probe === "info" && member === "s2:6379")
+      return raw.replace("slave_priority:100", `slave_priority:${priority}`);
+    if (probe !== "replicas") return raw;
+    const known = (JSON.parse(raw) as string[][]).filter(([, name]) => isKnown || name !== "198.18.2.23:6379");
+    return JSON.stringify(known).replaceAll('"slave-priority","100"', `"slave-priority","${priority}"`);
+  };
+
+describe("a replica of a replica", () => {
+  const repoint = "redis-sentinel/repoint-replica s3:6379";
+
+  it("is left where it is while no sentinel knows it", () => {
+    const said = assessAltered("redis-sentinel", "healthy", chained("100"));
+    expect(said.level).toBe("ok");
+    expect(offered(said)).not.toContain(repoint);
+  });
+
+  it("has gone astray where the sentinels know it, and would point it at the master themselves", () => {
+    const said = assessAltered("redis-sentinel", "healthy", chained("100", true));
+    expect(codesOf(said)).toEqual(["redis-sentinel/ReplicaAstray"]);
+    expect(offered(said)).toContain(repoint);
+  });
+
+  it("is none that a sentinel could promote", () => {
+    expect(codesOf(assessAltered("redis-sentinel", "healthy", chained("0")))).toContain("redis-sentinel/NoGoodReplica");
+  });
+});

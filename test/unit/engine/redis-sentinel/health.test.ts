@@ -1,0 +1,126 @@
+import { describe, expect, it } from "vitest";
+import type { Engine, MemberReadings, DoubtfulDetection } from "../../../../main/engine/engine";
+import { redisSentinelHealth } from "../../../../main/engine/redis-sentinel/health";
+import { redisSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
+import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
+import { snapshotSentinels } from "../../../../main/engine/redis-sentinel/snapshot";
+import { replay } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[];
+
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: redisSentinelProbes };
+const recorded = (name: string): Members =>
+  replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
+
+/** As recorded, but every sentinel tells this address. */
+function toldAt(members: Members, address: string, flags: readonly string[] = ["master"]): Members {
+  return members.map((one): Members[number] => {
+    const { master } = one.readings;
+    if (master?.kind !== "value") return one;
+    const value = { ...master.value, address, flags, runId: "" };
+    return { ...one, readings: { ...one.readings, master: { ...master, value } } };
+  });
+}
+
+function undetermined(members: Members): readonly DoubtfulDetection[] {
+  const rule = redisSentinelHealth.find(({ code }) => code === "redis-sentinel/MasterUntold");
+  return rule?.find(snapshotSentinels(members)) ?? [];
+}
+
+describe("a server that says it is the master while the sentinels tell another", () => {
+  const healthy = recorded("healthy");
+  const { data, told } = snapshotSentinels(healthy);
+  const master = data.find(({ site }) => site.settings.announced === told?.address)?.member;
+  const other = data.find(({ member }) => member !== master);
+  const elsewhere = other?.site.settings.announced ?? "";
+
+  it("is not found where they tell it, nor where the other is seen to serve", () => {
+    expect(undetermined(healthy)).toEqual([]);
+    expect(undetermined(toldAt(healthy, elsewhere))).toEqual([]);
+  });
+
+  it("is critical where the other is no member", () => {
+    const found = undetermined(toldAt(healthy, "192.0.2.9:6379"));
+    expect(found).toMatchObject([
+      { facts: { member: master, told: "192.0.2.9:6379", standing: "redis-sentinel/told.no-member" } },
+    ]);
+    expect(found[0]?.level).toBeUndefined();
+    const acting = undetermined(toldAt(healthy, "192.0.2.9:6379", ["master", "failover_in_progress"]));
+    expect(acting).toMatchObject([{ level: "watch" }]);
+  });
+
+  it("is critical where the other is not seen from here", () => {
+    const unseen = toldAt(healthy, elsewhere).map((one): Members[number] => {
+      if (one.site.member !== other?.member) return one;
+      const { info, liveness } = one.readings;
+      const reason = { code: "ssh/unreachable", facts: {} };
+      return {
+        ...one,
+        readings: {
+          ...one.readings,
+          info: { kind: "failed", reason, evidence: info.evidence },
+          liveness: { kind: "failed", reason, evidence: liveness.evidence },
+        },
+      };
+    });
+    expect(undetermined(unseen)).toMatchObject([
+      { facts: { member: master, told: other?.member, standing: "redis-sentinel/told.unseen" } },
+    ]);
+  });
+});
+
+describe("sentinels that do not know each other", () => {
+  const unknown = (members: Members): readonly DoubtfulDetection[] =>
+    redisSentinelHealth
+      .find(({ code }) => code === "redis-sentinel/SentinelsUnknown")
+      ?.find(snapshotSentinels(members)) ?? [];
+
+  /** As recorded, but so long after their start, and each sentinel knows so many others. */
+  const knowing = (otherSentinelCount: number, uptimeSeconds: number): Members =>
+    recorded("healthy").map((one): Members[number] => {
+      const { master, info } = one.readings;
+      if (master?.kind !== "value" || info.kind !== "value") return one;
+      return {
+        ...one,
+        readings: {
+          ...one.readings,
+          master: { ...master, value: { ...master.value, otherSentinelCount } },
+          info: { ...info, value: { ...info.value, uptimeSeconds } },
+        },
+      };
+    });
+
+  it("are named with how many they know, once they had time to hear of each other", () => {
+    expect(unknown(knowing(2, 600))).toEqual([]);
+    expect(unknown(knowing(1, 5))).toEqual([]);
+    expect(unknown(knowing(1, 600))).toMatchObject(
+      ["s1", "s2", "s3"].map((member) => ({ facts: { member, known: 1, others: 2 } })),
+    );
+  });
+});
+
+describe("no master among the servers of the inventory", () => {
+  const noMaster = (members: Members): readonly DoubtfulDetection[] =>
+    redisSentinelHealth.find(({ code }) => code === "redis-sentinel/NoMaster")?.find(snapshotSentinels(members)) ?? [];
+
+  it("is a doubt where the sentinels tell of one that nobody asks", () => {
+    const sentinels = recorded("healthy").filter(({ readings }) => readings.master?.kind === "value");
+    expect(sentinels.length).toBeGreaterThan(0);
+    expect(noMaster(sentinels)).toMatchObject([{ cannotTell: { code: "redis-sentinel/not-all-seen" } }]);
+  });
+});
+
+describe("a member that the sentinels report and that is not monitored", () => {
+  const rule = redisSentinelHealth.find(({ code }) => code === "discover/MemberNotMonitored")!;
+
+  it.each([
+    ["s1:6379", /\.21:6379$/],
+    ["s3:6379", /\.23:6379$/],
+    ["s3", /\.23:26379$/],
+  ])("is a finding when %s is left out", (member, address) => {
+    const members = recorded("healthy").filter(({ site }) => site.member !== member);
+    expect(rule.find(snapshotSentinels(members))).toMatchObject([
+      { facts: { address: expect.stringMatching(address) } },
+    ]);
+  });
+});

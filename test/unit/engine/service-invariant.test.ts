@@ -1,0 +1,74 @@
+import { describe, expect, it } from "vitest";
+import type { Assessment } from "../../../contract/model/assessment";
+import { engines } from "../../../main/engine/registry";
+import { chooseLength } from "../../../tools/setup/property-runs";
+import { casesOf } from "../../../tools/record/case";
+import { editCase } from "../../support/field-cases";
+
+/** Counts the members that are up and whose name and role match. */
+type CountUp = (pattern: RegExp) => number;
+
+/**
+ * What each engine needs, at the least, to serve all reads and writes in the lab's clusters. It is written from the engines' own rules
+ * and shares no code with the health rules. The survivors' answers are those of the healthy cluster, as in the first seconds of an outage.
+ */
+const canServe: Record<string, (up: CountUp, all: CountUp) => boolean> = {
+  hdfs: (up, all) =>
+    up(/role\.active/) > 0 &&
+    up(/:datanode/) > 0 &&
+    (all(/:journalnode/) === 0 || up(/:journalnode/) * 2 > all(/:journalnode/)),
+  yarn: (up) => up(/role\.active/) > 0 && up(/:nodemanager/) > 0,
+  kafka: (up, all) => up(/^[kmw]/) > 0 && (all(/^[qm]/) === 0 || up(/^[qm]/) * 2 > all(/^[qm]/)),
+  cassandra: (up, all) => up(/./) * 2 > all(/./),
+  etcd: (up) => up(/./) > 0,
+  zookeeper: (up) => up(/./) > 0,
+  patroni: (up) => up(/./) > 0,
+  postgresql: (up) => up(/role\.primary/) > 0,
+  "redis-cluster": (up) => up(/./) > 0,
+  "redis-sentinel": (up) => up(/role\.(master|replica)$/) > 0,
+};
+
+const describeMembers = ({ members }: Assessment) =>
+  members.map(({ member, role }) => ({
+    member,
+    text: `${member} ${role.state === "known" ? String(role.value) : "unread"}`,
+  }));
+const isAlarm = ({ findings }: Assessment) =>
+  findings.some(({ level, mayBeCritical }) => level === "critical" || mayBeCritical === true);
+
+describe.each(engines.filter(({ id }) => id in canServe).map((engine) => ({ id: engine.id, engine })))(
+  "$id",
+  ({ id, engine }) => {
+    const serves = (members: ReturnType<typeof describeMembers>, isDown: (member: string, text: string) => boolean) =>
+      canServe[id]!(
+        (pattern) => members.filter(({ member, text }) => !isDown(member, text) && pattern.test(text)).length,
+        (pattern) => members.filter(({ text }) => pattern.test(text)).length,
+      );
+
+    it("is never green with a member down, and raises an alarm for every combination that stops the service", () => {
+      const cluster = editCase(engine, "healthy");
+      const members = describeMembers(cluster.assess());
+      const count = 2 ** members.length - 1;
+      // An odd stride visits combinations of every size; the first one has all members down.
+      const stride = chooseLength({ short: count > 127 ? 11 : 1, long: 1 });
+      const wrong: string[] = [];
+      for (let bits = count; bits > 0; bits -= stride) {
+        const down = members.filter((_, at) => (bits >> at) % 2 === 1).map(({ member }) => member);
+        const seen = cluster.attempt(() => cluster.kill(new RegExp(`^(${down.join("|")})$`)).assess());
+        const isServed = serves(members, (member) => down.includes(member));
+        if (seen.level === "ok" || (!isServed && !isAlarm(seen))) wrong.push(`${down.join(" ")}: ${seen.level}`);
+      }
+      expect(wrong).toEqual([]);
+    });
+
+    it("raises an alarm in every recorded case in which the members that are proven down stop the service", () => {
+      const wrong = casesOf(id).filter((name) => {
+        const seen = editCase(engine, name).assess();
+        const members = describeMembers(seen);
+        const isAllRead = members.every(({ text }) => !text.endsWith("unread"));
+        return isAllRead && !serves(members, (_, text) => /role\.(stopped|hung)/.test(text)) && !isAlarm(seen);
+      });
+      expect(wrong).toEqual([]);
+    });
+  },
+);

@@ -1,0 +1,222 @@
+import { describe, expect, it } from "vitest";
+import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import { yarnHealth } from "../../../../main/engine/yarn/health";
+import { yarnProbes, type YarnProbes } from "../../../../main/engine/yarn/probes";
+import { emptyNodeManager, returnNodeManager } from "../../../../main/engine/yarn/recovery/decommission";
+import { failover } from "../../../../main/engine/yarn/recovery/failover";
+import { restartDaemon } from "../../../../main/engine/yarn/recovery/restart";
+import {
+  parseResourceManager,
+  type ClusterInfo,
+  type ListedNodeManager,
+  type ResourceManagerView,
+  type WaitingApplication,
+} from "../../../../main/engine/yarn/resource-manager";
+import { yarnSettings } from "../../../../main/engine/yarn/settings";
+import { snapshotYarn, type YarnSnapshot } from "../../../../main/engine/yarn/snapshot";
+import { spareAmong, yarnTolerance } from "../../../../main/engine/yarn/tolerance";
+import { NotThere, type Reading, type Readings } from "../../../../main/probe/probe";
+import { readResponse, replay } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
+
+const parts = { id: "yarn", settings: yarnSettings, probes: yarnProbes };
+const recorded = (name = "healthy"): Members =>
+  replay(parts as unknown as Engine<typeof yarnSettings, YarnProbes, unknown>, name);
+
+interface Told {
+  readonly resourceManager: ResourceManagerView;
+  readonly info: ClusterInfo;
+  readonly gone: readonly ListedNodeManager[];
+  readonly waiting: readonly WaitingApplication[];
+  readonly excluded: readonly string[];
+  readonly zooKeepers: readonly string[];
+}
+
+/** The healthy recording, with one answer of some members changed; what a member does not tell stays so. */
+function told<N extends keyof Told>(
+  name: N,
+  change: (value: Told[N]) => Told[N],
+  whose: (member: string) => boolean = () => true,
+  members: Members = recorded(),
+): Members {
+  return members.map((one): Members[number] => {
+    const reading = one.readings[name] as Reading<Told[N]> | undefined;
+    if (reading?.kind !== "value" || !whose(one.site.member)) return one;
+    const changed = { ...one.readings, [name]: { ...reading, value: change(reading.value) } } as Readings<YarnProbes>;
+    return { ...one, readings: changed };
+  });
+}
+
+/** Its host shows no such process, and nothing answers. */
+function stopped(gone: string, members: Members = recorded()): Members {
+  return members.map((one): Members[number] => {
+    if (one.site.member !== gone) return one;
+    const reason = { code: "ssh/dial-refused", facts: {} } as const;
+    const silent = Object.entries(one.readings).map(([name, { evidence }]) => [
+      name,
+      { kind: "failed", reason, evidence },
+    ]);
+    const { evidence } = one.readings.liveness;
+    const liveness = { kind: "value", value: { kind: "not-running" }, evidence };
+    return { ...one, readings: { ...Object.fromEntries(silent), liveness } as Readings<YarnProbes> };
+  });
+}
+
+function found(snapshot: YarnSnapshot): readonly string[] {
+  return yarnHealth.flatMap((rule) =>
+    rule.find(snapshot).map(({ subject }) => `${rule.code}${subject.kind === "member" ? ` ${subject.member}` : ""}`),
+  );
+}
+
+const y3: ListedNodeManager = {
+  name: "y3:8041",
+  host: "y3",
+  rack: "/default-rack",
+  state: "LOST",
+  report: "",
+  containers: 0,
+  usedMb: 0,
+  availableMb: 0,
+};
+const withoutY3 = (view: ResourceManagerView): ResourceManagerView => ({
+  ...view,
+  nodeManagers: view.nodeManagers.filter(({ host }) => host !== y3.host),
+});
+
+describe("a NodeManager", () => {
+  it("that is lost is told once, by its host where that shows that it is stopped", () => {
+    const lost = told("gone", () => [y3], undefined, told("resourceManager", withoutY3));
+    expect(found(snapshotYarn(lost))).toEqual(["yarn/NodeManagerLost y3:nodemanager"]);
+    expect(found(snapshotYarn(stopped("y3:nodemanager", lost)))).toEqual(["yarn/NodeManagerStopped y3:nodemanager"]);
+  });
+
+  it("that came back with another port is not lost", () => {
+    expect(found(snapshotYarn(told("gone", () => [y3])))).toEqual([]);
+  });
+
+  it("that was emptied before a failover is known by the exclude file alone, and can be taken back", () => {
+    const emptied = told("excluded", () => ["y3"], undefined, told("resourceManager", withoutY3));
+    const snapshot = snapshotYarn(stopped("y3:nodemanager", emptied));
+    expect(found(snapshot)).toEqual([]);
+    expect(returnNodeManager.targets(snapshot)).toEqual([{ target: "y3:nodemanager", objections: [] }]);
+    const steps = returnNodeManager.plan(snapshot, "y3:nodemanager").steps.map(({ title }) => title.code);
+    expect(steps).toEqual(["yarn/step.include", "yarn/step.include", "yarn/step.refreshNodes", "yarn/step.start"]);
+  });
+
+  it("that is unhealthy or being emptied says so", () => {
+    const as = (state: string): Members =>
+      told("resourceManager", (view) => ({
+        ...view,
+        nodeManagers: view.nodeManagers.map((one) => (one.host === y3.host ? { ...one, state } : one)),
+      }));
+    expect(found(snapshotYarn(as("UNHEALTHY")))).toEqual(["yarn/NodeManagerUnhealthy y3:nodemanager"]);
+    expect(found(snapshotYarn(as("DECOMMISSIONING")))).toEqual(["yarn/NodeManagerEmptying y3:nodemanager"]);
+  });
+});
+
+describe("a ResourceManager", () => {
+  const standby = (): string =>
+    snapshotYarn(recorded()).resourceManagers.find(({ standing }) => standing.kind === "standby")?.member ?? "";
+
+  it("that is stopped leaves nobody to take over, and can be started", () => {
+    const snapshot = snapshotYarn(stopped(standby()));
+    expect(found(snapshot)).toEqual([`yarn/ResourceManagerStopped ${standby()}`]);
+    expect(yarnTolerance(snapshot)[0]).toMatchObject({ has: 1, tolerates: 0 });
+    expect(restartDaemon.targets(snapshot).find(({ target }) => target === standby())?.objections).toEqual([]);
+  });
+
+  it("that says its session has ended is believed only where its host is connected to no ZooKeeper", () => {
+    const terminated = told(
+      "info",
+      (info) => ({ ...info, zooKeeper: "TERMINATED" }),
+      (member) => member === standby(),
+    );
+    expect(found(snapshotYarn(terminated))).toEqual([]);
+    const cutOff = told("zooKeepers", () => [], undefined, terminated);
+    expect(found(snapshotYarn(cutOff))).toEqual([`yarn/NoZooKeeper ${standby()}`]);
+    expect(yarnTolerance(snapshotYarn(cutOff))[0]).toMatchObject({ tolerates: 0 });
+  });
+
+  it("is not called cut off, nor a NodeManager astray, by a table of connections that was not read to its end", () => {
+    const y3 = recorded().find(({ site }) => site.member === "y3:nodemanager")!.site;
+    const { follows } = yarnProbes(y3);
+    const here = "to 0100007F\n";
+    expect(follows?.parse("read 7999\n")).toEqual([]);
+    expect(follows?.parse(`${here}read 8000\n`)).toEqual(["127.0.0.1"]);
+    for (const text of ["read 8000\n", "read 0\n"]) expect(() => follows?.parse(text)).toThrow(NotThere);
+  });
+
+  it("is given no plain lines in an exclude file that it takes for XML by its name", () => {
+    const objections = (excludeFile: string): readonly string[] => {
+      const members = recorded().map((one): Members[number] => {
+        const settings = { ...one.site.settings, excludeFile };
+        return { ...one, site: { ...one.site, settings } };
+      });
+      return [emptyNodeManager, returnNodeManager].flatMap((action) =>
+        action.objections(snapshotYarn(members)).map(({ code }) => code),
+      );
+    };
+    expect(objections("/etc/hadoop/exclude")).toEqual([]);
+    expect(new Set(objections("/etc/hadoop/exclude.XML"))).toEqual(new Set(["yarn/exclude-file-xml"]));
+  });
+});
+
+describe("a queue", () => {
+  const queues = (usedMb: number, wantedMb: number): YarnSnapshot =>
+    snapshotYarn(
+      told("resourceManager", (view) => ({
+        ...view,
+        queues: [
+          { name: "root.default", usedMb, wantedMb, shareMb: 768, mostMb: 1_536 },
+          { name: "root.reports", usedMb: 0, wantedMb: 512, shareMb: 768, mostMb: 1_536 },
+        ],
+      })),
+    );
+
+  it("that has all it may have is full, and takes from those that wait below their share", () => {
+    expect(found(queues(1_536, 128))).toEqual(["yarn/QueueFull", "yarn/QueueStarved"]);
+    expect(found(queues(1_024, 0))).toEqual(["yarn/QueueStarved"]);
+    expect(found(queues(512, 0))).toEqual([]);
+  });
+});
+
+it("names an application that waits for half a minute, and for what", () => {
+  const waiting = (waitMs: number): readonly string[] => {
+    const one = { id: "application_1_0002", name: "monthly", user: "ops", queue: "reports", waitMs, said: "no room" };
+    return found(snapshotYarn(told("waiting", () => [one])));
+  };
+  expect(waiting(10_000)).toEqual([]);
+  expect(waiting(40_000)).toEqual(["yarn/ApplicationsWait"]);
+});
+
+it("counts how many NodeManagers may go, the largest first, and leave room for what runs", () => {
+  expect(spareAmong([512, 512, 512], 0)).toBe(2);
+  expect(spareAmong([512, 512, 512], 600)).toBe(1);
+  expect(spareAmong([256, 512, 1_024], 700)).toBe(1);
+  expect(spareAmong([512], 600)).toBe(-1);
+  expect(spareAmong([], 0)).toBe(-1);
+});
+
+it("takes a standby that was active before for none that starts, though it no longer counts its calls", () => {
+  const response = readResponse("yarn", "healthy", "y2:resourcemanager", "resourceManager");
+  // As a ResourceManager answered that had hung for a minute and gone on; its other beans are as before.
+  const text = response.replaceAll("name=RpcActivityForPort", "name=Gone");
+  expect(parseResourceManager(text)).toMatchObject({ state: "standby", calls: null });
+});
+
+it("empties no NodeManager while the list would empty another with it", () => {
+  const objections = (names: readonly string[]) =>
+    emptyNodeManager.plan(snapshotYarn(told("excluded", () => names)), "y3:nodemanager").objections;
+  expect(objections([])).toEqual([]);
+  expect(objections(["y2"])).toEqual([{ code: "yarn/others-would-change", facts: { names: "y2" } }]);
+});
+
+it("warns that a failover ends the containers of a NodeManager that is being emptied", () => {
+  const warnings = (members: Members): readonly string[] => {
+    const snapshot = snapshotYarn(members);
+    return failover.plan(snapshot, failover.targets(snapshot)[0]?.target ?? "").warnings.map(({ code }) => code);
+  };
+  expect(warnings(recorded())).toEqual(["yarn/warning.clients-wait"]);
+  expect(warnings(recorded("emptying"))).toContain("yarn/warning.grace-ends");
+});

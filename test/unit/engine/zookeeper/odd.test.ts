@@ -1,0 +1,100 @@
+import { expect, it } from "vitest";
+import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import { zookeeperHealth } from "../../../../main/engine/zookeeper/health";
+import { zookeeperProbes, type ZookeeperProbes } from "../../../../main/engine/zookeeper/probes";
+import { restartServer } from "../../../../main/engine/zookeeper/recovery/restart";
+import type { ServerList } from "../../../../main/engine/zookeeper/server-lines";
+import { zookeeperSettings } from "../../../../main/engine/zookeeper/settings";
+import { snapshotEnsemble, type EnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
+import type { Reading } from "../../../../main/probe/probe";
+import { assessAltered, codesOf, offered as offeredBy } from "../../../support/altered";
+import { replay } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof zookeeperSettings, ZookeeperProbes>[];
+const parts = { id: "zookeeper", settings: zookeeperSettings, probes: zookeeperProbes };
+const healthy: Members = replay(
+  parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
+  "healthy",
+);
+
+function withValue<T>(reading: Reading<T>, change: (value: T) => T): Reading<T> {
+  return reading.kind === "value" ? { ...reading, value: change(reading.value) } : reading;
+}
+
+const offered = (snapshot: EnsembleSnapshot): readonly string[] =>
+  restartServer.targets(snapshot).flatMap(({ target, objections }) => (objections.length === 0 ? [target] : []));
+
+it("names the one server that runs with another list than most, and offers to restart that one alone", () => {
+  const withoutThird = (list: ServerList): ServerList => ({
+    ...list,
+    servers: list.servers.filter(({ id }) => id !== 3),
+  });
+  const snapshot = snapshotEnsemble(
+    healthy.map((one) =>
+      one.site.member === "z1"
+        ? { ...one, readings: { ...one.readings, conf: withValue(one.readings.conf, withoutThird) } }
+        : one,
+    ),
+  );
+  expect(snapshot.listed?.servers).toHaveLength(3);
+  const found = zookeeperHealth.flatMap((rule) =>
+    rule.find(snapshot).map(({ facts }) => [rule.code, facts["members"]]),
+  );
+  expect(found).toEqual([["zookeeper/ServerListsDiffer", "z1"]]);
+  expect(offered(snapshot)).toEqual(["z1"]);
+});
+
+it("restarts a server that stands alone without asking others for a majority", () => {
+  const alone = <T extends ServerList | { readonly servers: readonly unknown[] }>(list: T): T => ({
+    ...list,
+    servers: [],
+  });
+  const snapshot = snapshotEnsemble(
+    healthy.slice(0, 1).map((one) => {
+      const { mntr, srvr, conf, votingView, disk } = one.readings;
+      const readings = {
+        ...one.readings,
+        mntr: withValue(mntr, (value) => ({ ...value, state: "standalone" })),
+        srvr: withValue(srvr, (value) => ({ ...value, mode: "standalone" })),
+        conf: withValue(conf, alone),
+        votingView: withValue(votingView, alone),
+        disk: withValue(disk, alone),
+      };
+      return { ...one, readings };
+    }),
+  );
+  expect(offered(snapshot)).toEqual(["z1"]);
+  const { steps, warnings } = restartServer.plan(snapshot, "z1");
+  expect(steps[0]?.preconditions).toEqual([]);
+  expect(warnings.map(({ code }) => code)).toEqual(["zookeeper/warning.nobody-serves"]);
+});
+
+it("judges servers that name no others, as those of version 3.4, by their files", () => {
+  const said = assessAltered("zookeeper", "healthy", (raw, probe) => {
+    if (probe === "conf") return raw.replace(/^membership:[\s\S]*/m, "");
+    return ["monitor", "leader", "votingView", "lastSnapshot"].includes(probe) ? "HTTP/1.1 404 Not Found\r\n\r\n" : raw;
+  });
+  expect(codesOf(said)).toEqual([]);
+  expect(said.level).toBe("ok");
+  expect(offeredBy(said)).toContain("zookeeper/rolling-restart all");
+});
+
+it("calls a snapshot old only where many transactions followed it", () => {
+  const said = (zxid: string): readonly string[] =>
+    codesOf(
+      assessAltered("zookeeper", "healthy", (raw, probe) => {
+        if (probe === "lastSnapshot") return raw.replace(/"timestamp" : \d+/, '"timestamp" : 1794749227');
+        return probe === "srvr" ? raw.replace("Zxid: 0x0", `Zxid: ${zxid}`) : raw;
+      }),
+    );
+  expect(said("0x100")).toEqual([]);
+  expect(said("0x200000")).toContain("zookeeper/SnapshotOld");
+});
+
+it("starts no server that has the number of another in its myid", () => {
+  const said = assessAltered("zookeeper", "healthy", (raw, probe, member) =>
+    probe === "disk" && member === "z2" ? raw.replace("myid 2", "myid 1") : raw,
+  );
+  expect(codesOf(said)).toContain("zookeeper/ServerIdTwice");
+  expect(offeredBy(said).filter((one) => /restart|resync/.test(one))).toEqual([]);
+});

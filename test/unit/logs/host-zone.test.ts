@@ -1,0 +1,65 @@
+import { execFileSync } from "node:child_process";
+import { describe, expect, it } from "vitest";
+import { etcdLogs } from "../../../main/engine/etcd/logs";
+import { kafkaLogs } from "../../../main/engine/kafka/logs";
+import { postgresqlLogs } from "../../../main/engine/postgresql/logs";
+import { redisClusterLogs } from "../../../main/engine/redis-cluster/logs";
+import { momentOf, readZone, zoneAsk } from "../../../main/logs/host-zone";
+
+/** As GNU date told it in November 2026, where the offset changed and on the last line. */
+const newYork = readZone(
+  "1758456000 -0400 EDT\n1762084800 -0500 EST\n1772971200 -0400 EDT\n1793512800 -0500 EST\n1793786400 -0500 EST\n",
+);
+const shanghai = readZone("1758456000 +0800 CST\n1793786400 +0800 CST\n");
+const timeOf = (written: string | null, zone: typeof newYork): string | null => {
+  const at = momentOf(written ?? "", zone);
+  return at === null ? null : new Date(at).toISOString();
+};
+
+describe("the time of a line", () => {
+  it("without a zone is its host's own", () => {
+    const redis = "80:M 23 Nov 2026 21:54:59.675 # Cluster state changed: ok";
+    expect(timeOf(redisClusterLogs.timeOf(redis), shanghai)).toBe("2026-11-23T13:54:59.675Z");
+    expect(timeOf(kafkaLogs.timeOf("[2026-12-17 09:14:02,118] INFO"), shanghai)).toBe("2026-12-17T01:14:02.118Z");
+  });
+
+  it("with a zone is that one's, whatever the host has", () => {
+    const [old, json] = ["2026-11-24 10:54:31.193937 W | rafthttp:", '{"ts":"2026-11-24T10:54:27.701+0100"}'];
+    expect(timeOf(etcdLogs.timeOf(old), shanghai)).toBe("2026-11-24T02:54:31.193Z");
+    expect(timeOf(etcdLogs.timeOf(json), shanghai)).toBe("2026-11-24T09:54:27.701Z");
+    expect(timeOf(postgresqlLogs.timeOf("2026-11-24 10:58:12.345 +0545 [57]"), [])).toBe("2026-11-24T05:13:12.345Z");
+    expect(timeOf(postgresqlLogs.timeOf("2026-11-24 10:58:12.345 UTC [57]"), shanghai)).toBe(
+      "2026-11-24T10:58:12.345Z",
+    );
+  });
+
+  it("with a zone's short name is the host's where it has that one, and else not known", () => {
+    const line = "2026-11-24 10:58:12.345 CST [57] LOG:  checkpoint starting";
+    expect(timeOf(postgresqlLogs.timeOf(line), shanghai)).toBe("2026-11-24T02:58:12.345Z");
+    expect(timeOf(postgresqlLogs.timeOf(line), newYork)).toBeNull();
+    expect(timeOf("2026-10-24T10:58:12 EDT", newYork)).toBe("2026-10-24T14:58:12.000Z");
+  });
+
+  it("is that of its season", () => {
+    expect(timeOf("2026-11-01T12:00:00", newYork)).toBe("2026-11-01T17:00:00.000Z");
+    expect(timeOf("2026-10-31T12:00:00", newYork)).toBe("2026-10-31T16:00:00.000Z");
+    expect(timeOf("2025-12-24T12:00:00", newYork)).toBe("2025-12-24T17:00:00.000Z");
+    expect(timeOf("2024-07-01T12:00:00", newYork)).toBe("2024-07-01T16:00:00.000Z");
+  });
+
+  it("is not known where the host's clock was not read", () => {
+    expect(timeOf("2026-11-01T12:00:00", [])).toBeNull();
+  });
+});
+
+it("a host is asked for its own zone, not for that of the command", () => {
+  const { TZ: _, ...env } = process.env;
+  const here = execFileSync("date", ["+%Y-%m-%dT%H:%M:%S"], { encoding: "utf8", env }).trim();
+  const { argv, stdin } = zoneAsk(Date.now());
+  const told = execFileSync(argv[0], argv.slice(1), {
+    input: stdin,
+    encoding: "utf8",
+    env: { ...env, TZ: "Asia/Tokyo" },
+  });
+  expect(Math.abs((momentOf(here, readZone(told)) ?? 0) - Date.now())).toBeLessThan(60_000);
+});

@@ -1,0 +1,16 @@
+import { expect, it } from "vitest";
+import { followLinks } from "../../../main/core/follow-links";
+
+it("a lost host has its own clusters read soon, and their doubts looked at once when it is back", () => {
+  const told: string[] = [];
+  const changed = followLinks({
+    fleet: () => [
+      { clusterId: "orders", nodes: ["a"] },
+      { clusterId: "users", nodes: ["b"] },
+    ],
+    monitor: { hasten: (clusterId) => void told.push(`read ${clusterId}`) },
+    runner: { hostIsBack: (clusterId) => Promise.resolve(void told.push(`settle ${clusterId}`)) },
+  });
+  for (const state of ["connecting", "ready", "broken", "broken", "ready", "ready"] as const) changed("a", { state });
+  expect(told).toEqual(["read orders", "settle orders"]);
+});

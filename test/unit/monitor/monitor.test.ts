@@ -1,0 +1,231 @@
+import { setImmediate as turn } from "node:timers/promises";
+import { describe, expect, it, vi } from "vitest";
+import type { Assessment } from "../../../contract/model/assessment";
+import { saidOf } from "../../../contract/logic/findings";
+import { defineEngine, type AnyEngine } from "../../../main/engine/engine";
+import { createMonitor, type Monitor } from "../../../main/monitor/monitor";
+import type { Access } from "../../../main/ssh/access";
+import { fakeClock } from "../../support/fake-clock";
+import { fakeCluster, fakeEngine } from "../../support/fake-service";
+
+/** A monitor of one cluster whose readings come when the test says so. */
+function watching(options: {
+  readonly watch: boolean;
+  readonly pauseMs?: () => number;
+  /** Whether the cluster shows something critical. */
+  readonly isLost?: () => boolean;
+}): {
+  readonly monitor: Monitor;
+  readonly clock: ReturnType<typeof fakeClock>;
+  readonly announced: Assessment[];
+  /** Ends the readings under way, as they end or by throwing. */
+  readonly read: (how?: "throws") => Promise<void>;
+  readonly begun: () => number;
+} {
+  const clock = fakeClock();
+  const announced: Assessment[] = [];
+  const waiting: { resolve: (taken: Record<string, never>) => void; reject: (error: Error) => void }[] = [];
+  let begun = 0;
+  const node = { node: "n1", state: () => ({ state: "idle" }), transport: () => null };
+  const monitor = createMonitor({
+    clock,
+    access: { node: () => node } as unknown as Access,
+    take: () =>
+      new Promise((resolve, reject) => {
+        begun += 1;
+        waiting.push({ resolve, reject });
+      }),
+    inMaintenance: () => new Map(),
+    engineOf: () => engineThatSees(options.isLost ?? (() => false)),
+    host: fakeEngine([]),
+    pastFigures: () => Promise.resolve({ days: new Map(), usual: new Map() }),
+    pauseMs: options.pauseMs ?? (() => 3_600_000),
+    usedMs: () => 0,
+    watch: options.watch,
+    announce: (assessment) => announced.push(assessment),
+  });
+  return {
+    monitor,
+    clock,
+    announced,
+    begun: () => begun,
+    read: async (how) => {
+      await turn();
+      for (const { resolve, reject } of waiting.splice(0))
+        if (how === "throws") reject(new Error("the cluster is gone"));
+        else resolve({});
+      await turn();
+      await turn();
+    },
+  };
+}
+
+function engineThatSees(isLost: () => boolean): AnyEngine {
+  return fakeEngine([]).open((engine) =>
+    defineEngine({
+      ...engine,
+      health: [
+        {
+          code: "fake/Lost",
+          level: "critical",
+          find: () => (isLost() ? [{ subject: { kind: "cluster" }, facts: {}, evidence: [] }] : []),
+        },
+      ],
+    }),
+  );
+}
+
+describe("what turns critical", () => {
+  const levels = (announced: readonly Assessment[]): readonly string[] => announced.map(({ level }) => level);
+
+  it("is being confirmed after one look, and called critical after the second, which follows at once", async () => {
+    let isLost = false;
+    const { monitor, announced, read } = watching({ watch: false, isLost: () => isLost });
+    monitor.add(fakeCluster);
+    const looks = async (count: number): Promise<void> => {
+      const told = announced.length + count;
+      const refreshed = monitor.refresh(fakeCluster.clusterId);
+      const answered = async (): Promise<void> => {
+        await read();
+        expect(announced).toHaveLength(told);
+      };
+      await vi.waitFor(answered, { timeout: 5_000 });
+      await refreshed;
+    };
+    await looks(1);
+    isLost = true;
+    await looks(2);
+    expect(levels(announced)).toEqual(["ok", "unknown", "critical"]);
+    const [first] = announced[1]?.findings ?? [];
+    expect(first?.reason?.code).toBe("assess/seen-once.reason");
+    expect(first && saidOf(first, () => true)).toEqual({ code: "assess/seen-once", facts: { seenOnce: "fake/Lost" } });
+    // Known by now: one look is enough to say that it is still so.
+    await looks(1);
+    expect(levels(announced)).toEqual(["ok", "unknown", "critical", "critical"]);
+    monitor.close();
+  });
+
+  it("in one look alone is never called critical", async () => {
+    let looks = 0;
+    const { monitor, announced, read } = watching({ watch: false, isLost: () => (looks += 1) === 1 });
+    monitor.add(fakeCluster);
+    const refreshed = monitor.refresh(fakeCluster.clusterId);
+    await read();
+    await vi.waitFor(
+      async () => {
+        await read();
+        expect(announced).toHaveLength(2);
+      },
+      { timeout: 5_000 },
+    );
+    await refreshed;
+    expect(levels(announced)).toEqual(["unknown", "ok"]);
+    monitor.close();
+  });
+});
+
+describe("what was read before the desktop slept", () => {
+  it("is stale also when it is told only after the wake; the next round is fresh", async () => {
+    const { monitor, clock, announced, read } = watching({ watch: true });
+    monitor.add(fakeCluster);
+    await turn();
+    clock.pass(1_000);
+    monitor.distrust();
+    clock.pass(1_000);
+    await read();
+    expect(announced.map(({ staleAfterMs }) => staleAfterMs)).toEqual([0]);
+    expect(monitor.latest(fakeCluster.clusterId)?.staleAfterMs).toBe(0);
+    // Read anew at once, not after the pause.
+    clock.pass(1_000);
+    await read();
+    expect(announced.map(({ staleAfterMs }) => staleAfterMs > 0)).toEqual([false, true]);
+    monitor.close();
+  });
+
+  it("is read anew once the links have proven themselves", async () => {
+    const { monitor, announced, begun, read } = watching({ watch: true });
+    monitor.add(fakeCluster);
+    await read();
+    let prove = (): void => undefined;
+    monitor.distrust(new Promise((proven) => (prove = proven)));
+    await turn();
+    expect([begun(), announced.at(-1)?.staleAfterMs]).toEqual([1, 0]);
+    // The window asks for what it shows as soon as that is stale.
+    void monitor.refresh(fakeCluster.clusterId);
+    monitor.refreshSoon(fakeCluster.clusterId);
+    await turn();
+    expect(begun()).toBe(1);
+    prove();
+    await turn();
+    expect(begun()).toBe(2);
+    monitor.close();
+  });
+
+  it("ends nothing and tells nothing when the cluster is gone while it is read anew", async () => {
+    const unhandled: unknown[] = [];
+    const hear = (error: unknown): void => void unhandled.push(error);
+    const told = vi.spyOn(console, "error").mockImplementation(() => undefined);
+    process.on("unhandledRejection", hear);
+    try {
+      const { monitor, read } = watching({ watch: true });
+      monitor.add(fakeCluster);
+      await read();
+      monitor.distrust();
+      monitor.refreshSoon(fakeCluster.clusterId);
+      monitor.remove(fakeCluster.clusterId);
+      await read("throws");
+      await read("throws");
+      expect(unhandled).toEqual([]);
+      expect(told).not.toHaveBeenCalled();
+    } finally {
+      process.off("unhandledRejection", hear);
+      told.mockRestore();
+    }
+  });
+});
+
+describe("preferences that cannot be read", () => {
+  it("leave the last known pace, and every cluster is read on", async () => {
+    const told = vi.spyOn(console, "error").mockImplementation(() => undefined);
+    let isReadable = true;
+    const { monitor, announced, read, begun } = watching({
+      watch: true,
+      pauseMs: () => {
+        if (!isReadable) throw new Error("permission denied");
+        return 40;
+      },
+    });
+    monitor.add(fakeCluster);
+    await read();
+    isReadable = false;
+    for (let round = 2; round <= 4; round += 1) {
+      await vi.waitFor(() => expect(begun()).toBe(round));
+      await read();
+    }
+    expect(announced).toHaveLength(4);
+    expect(new Set(announced.map(({ staleAfterMs }) => staleAfterMs))).toEqual(new Set([10_120]));
+    expect(told).toHaveBeenCalled();
+    told.mockRestore();
+    monitor.close();
+  });
+});
+
+describe("in a fleet of two thousand servers", () => {
+  it("a cluster that is well is read once a minute, and one that is not as often as ever", async () => {
+    let isLost = false;
+    const { monitor, announced, read } = watching({ watch: true, pauseMs: () => 30, isLost: () => isLost });
+    const others = Array.from({ length: 2_000 }, (_, at) => ({ member: `m${at}`, node: "n1", settings: {} }));
+    monitor.add(fakeCluster);
+    monitor.add({ ...fakeCluster, clusterId: "others", members: others });
+    await read();
+    const well = announced.find(({ clusterId }) => clusterId === fakeCluster.clusterId);
+    expect(well?.staleAfterMs).toBeGreaterThan(120_000);
+    isLost = true;
+    monitor.refreshSoon(fakeCluster.clusterId);
+    await read();
+    // The large one may still be judged.
+    const lost = announced.findLast(({ clusterId }) => clusterId === fakeCluster.clusterId);
+    expect(lost?.staleAfterMs).toBe(10_090);
+    monitor.close();
+  });
+});

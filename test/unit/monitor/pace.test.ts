@@ -1,0 +1,65 @@
+import { describe, expect, it, vi } from "vitest";
+import { keepPace, measureCost, pausesMs } from "../../../main/monitor/pace";
+
+describe("the pace of a cluster", () => {
+  it("goes on after a turn that threw, tells of it, and rejects only for who asked", async () => {
+    const told: unknown[] = [];
+    let turns = 0;
+    let reached: () => void = () => undefined;
+    const fourth = new Promise<void>((resolve) => (reached = resolve));
+    const pace = keepPace({
+      pauseMs: () => 1,
+      failed: (error) => told.push(error),
+      turn: () => {
+        turns += 1;
+        if (turns === 4) reached();
+        return turns < 3 ? Promise.reject(new Error(`turn ${turns}`)) : Promise.resolve();
+      },
+    });
+    await expect(pace.now()).rejects.toThrow("turn 1");
+    await fourth;
+    pace.stop();
+    expect(told.map(String)).toEqual(["Error: turn 2"]);
+  });
+});
+
+it("a thousand servers are read as often as a tenth of a processor allows, by what a reading costs here", () => {
+  let usedMs = 0;
+  const cost = measureCost(() => usedMs);
+  const pauseSeconds = (members: number): number =>
+    Math.round(pausesMs(5_000, { close: 0, calm: members }, cost.costMs()).calm / 1_000);
+  expect([pauseSeconds(100), pauseSeconds(1_000)]).toEqual([5, 35]);
+  for (let turn = 0; turn < 200; turn += 1) {
+    usedMs += 6 * 100;
+    cost.read(100);
+  }
+  expect([pauseSeconds(50), pauseSeconds(1_000)]).toEqual([5, 71]);
+  // A desktop that stood still has not read.
+  usedMs += 1e9;
+  for (let turn = 0; turn < 200; turn += 1) cost.read(100);
+  expect(pauseSeconds(1_000)).toBeLessThanOrEqual(180);
+});
+
+it.each([0, 6, 60, 1_000, 1_900, 2_000])(
+  "with %i of 2,000 servers followed closely, all readings together take less than a tenth",
+  (close) => {
+    const pauses = pausesMs(5_000, { close, calm: 2_000 - close }, 5);
+    expect(5 * (close / pauses.close + (2_000 - close) / pauses.calm)).toBeCloseTo(0.085);
+    expect(pauses.close).toBeLessThanOrEqual(close <= 6 ? 5_000 : pauses.calm);
+  },
+);
+
+it("a pause that is going on is shortened, and never made longer", async ({ onTestFinished }) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  let pauseMs = 120_000;
+  const turn = vi.fn<() => Promise<void>>().mockResolvedValue();
+  const pace = keepPace({ pauseMs: () => pauseMs, turn, failed: () => undefined });
+  await pace.now();
+  await vi.advanceTimersByTimeAsync(3_000);
+  for (pauseMs of [5_000, 120_000]) pace.shorten();
+  await vi.advanceTimersByTimeAsync(1_999);
+  expect(turn).toHaveBeenCalledTimes(1);
+  await vi.advanceTimersByTimeAsync(1);
+  expect(turn).toHaveBeenCalledTimes(2);
+});

@@ -1,0 +1,56 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { keepPastFigures } from "../../../main/monitor/past-figures";
+import { createHistory } from "../../../main/store/history";
+import { fakeClock } from "../../support/fake-clock";
+import { assessmentAt, cpu, lag } from "../store/assessments";
+
+const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
+
+it("tells from what was kept of a cluster what is usual now, and reads that once an hour", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "evenkeel-past-"));
+  const clock = fakeClock();
+  const began = clock.nowMs();
+  const history = createHistory({
+    path: join(directory, "history.sqlite"),
+    nowMs: () => clock.nowMs(),
+    maxBytes: 2 ** 26,
+  });
+  // Marked as an engine would: the lag is worse the higher it is, and the processor, for once, can be used up.
+  const { members, nodes } = assessmentAt(began, 0);
+  const shown = {
+    members: members.map((one) => ({ ...one, figures: one.figures.map((of) => ({ ...of, notableRise: 1 })) })),
+    nodes: nodes.map((one) => ({ ...one, figures: one.figures.map((of) => ({ ...of, fillsUp: true as const })) })),
+  };
+  let reads = 0;
+  const pastFigures = keepPastFigures(clock, {
+    days: (...asked) => history.days(...asked),
+    hours: (...asked) => {
+      reads += 1;
+      return history.hours(...asked);
+    },
+  });
+  // Four days, each with a lag of its own, and half as much again in one minute of each hour.
+  for (let day = 0; day < 4; day += 1) {
+    for (let minute = 0; minute < 24 * 60; minute += 1) {
+      history.note(assessmentAt(clock.nowMs(), (10 + day) * (minute % 60 === 7 ? 1.5 : 1)));
+      clock.pass(minuteMs);
+    }
+    await history.hours("one", [lag]);
+  }
+  const { usual, days } = await pastFigures("one", () => shown);
+  // The highest of four days does not count.
+  expect(usual.get(lag)).toEqual({ low: 10, high: 18 });
+  expect(days.get(cpu)?.filter(({ coverage }) => coverage === 1)).toHaveLength(4);
+  clock.pass(hourMs - 1);
+  await pastFigures("one", () => shown);
+  expect(reads).toBe(1);
+  clock.pass(1);
+  await pastFigures("one", () => shown);
+  expect(reads).toBe(2);
+  expect(clock.nowMs() - began).toBe(4 * dayMs + hourMs);
+  await history.close();
+  rmSync(directory, { recursive: true });
+});

@@ -1,0 +1,62 @@
+import { expect, it } from "vitest";
+import { performDurably } from "../../../main/recovery/execute/perform-durably";
+import type { DurableState, NodeAccess } from "../../../main/ssh/access";
+import { fakeClock } from "../../support/fake-clock";
+
+it("a tool written in Java is quoted with what it says, not with where in its code that was", async () => {
+  // nodetool of Cassandra 5.0.9
+  const output = `error: Node /198.18.1.133:7000 is alive and owns this ID. Use decommission command to remove it from the ring
+-- StackTrace --
+java.lang.UnsupportedOperationException: Node /198.18.1.133:7000 is alive and owns this ID. Use decommission command to remove it from the ring
+\tat org.apache.cassandra.service.StorageService.removeNode(StorageService.java:5700)
+\tat java.base/java.lang.Thread.run(Thread.java:840)
+`;
+  const access = {
+    node: "cs1",
+    runDurably: () =>
+      Promise.resolve({ kind: "done", ending: { kind: "exited", code: 2 }, by: "itself", output, droppedBytes: 0 }),
+  } as Partial<NodeAccess> as NodeAccess;
+  const ended = await performDurably(
+    { access, clock: fakeClock(), retryNow: () => undefined },
+    "r.0",
+    { argv: ["x"] },
+    1,
+  );
+  expect(ended).toMatchObject({
+    kind: "answered",
+    problem: {
+      code: "probe/exit-code",
+      facts: { said: expect.stringMatching(/^java\.lang\.UnsupportedOperationException: Node .* is alive/) as string },
+    },
+  });
+});
+
+const exited = (code: number): DurableState & { kind: "done" } => ({
+  kind: "done",
+  ending: { kind: "exited", code },
+  by: "itself",
+  output: "",
+  droppedBytes: 0,
+});
+const dead = (isRebooted: boolean): DurableState => ({ kind: "dead", isRebooted, output: "" });
+
+it.each<[string, DurableState[], object]>([
+  [
+    "is over when its host tells of another boot",
+    [exited(0), { kind: "unseen" }, { ...exited(0), isRebooted: true }],
+    { problem: null },
+  ],
+  ["is waited for where it ended its own keeper", [dead(false), dead(true)], { problem: null }],
+  ["fails at once where the command does", [exited(1)], { problem: { code: "probe/exit-code" } }],
+  [
+    "is in doubt where its host never went down",
+    [exited(0), exited(0)],
+    { kind: "unknown", reason: { code: "recovery/not-rebooted" } },
+  ],
+])("a reboot %s", async (_, states, wanted) => {
+  const next = (): Promise<DurableState> => Promise.resolve(states.shift() ?? { kind: "unseen" });
+  const fakeAccess = { node: "e1", runDurably: next, reattach: next } as Partial<NodeAccess> as NodeAccess;
+  const clock = { ...fakeClock(), monotonicMs: () => (states.length > 0 ? 0 : Infinity) };
+  const parts = { access: fakeAccess, clock, retryNow: () => undefined, reboots: true } as const;
+  expect([await performDurably(parts, "r.0", { argv: ["reboot"] }, 1), states]).toMatchObject([wanted, []]);
+});

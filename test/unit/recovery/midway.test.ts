@@ -1,0 +1,282 @@
+import { describe, expect, it } from "vitest";
+import type { RunRecord } from "../../../contract/model/recovery";
+import { sentence } from "../../../contract/i18n/message";
+import { checkBy, defineEngine, type AnyEngine, type SettingFields, type Step } from "../../../main/engine/engine";
+import type { Probes } from "../../../main/probe/probe";
+import { RecoveryError } from "../../../main/recovery/recovery-error";
+import { clusterOf, desktopIn, journalInMemory, randomFrom, Timeline, type Race, type RacingHost } from "./racing";
+import { readsNothing } from "../../support/reads-nothing";
+import { chooseLength } from "../../../tools/setup/property-runs";
+
+const rounds = chooseLength({
+  short: { rough: 500, "taken-over": 500, "target-only": 200 },
+  long: { rough: 10_000, "taken-over": 10_000, "target-only": 2_000 },
+});
+const hosts = ["h1", "h2", "h3"];
+const cluster = clusterOf(hosts);
+/** Since when a host must be out of reach to count as lost. */
+const hostLostMs = 15_000;
+const linkLost = sentence("fake/link-lost");
+
+type Server = "primary" | "standby" | "stopped";
+/** A host that this desktop has not reached for a while is not in it, and one that did not answer in this look is null. */
+type Seen = Readonly<Record<string, Server | null | undefined>>;
+
+const is = (host: string, state: Server) => sentence("fake/is", { host, state });
+const noPrimary = sentence("fake/no-primary");
+const noOther = sentence("fake/no-other");
+const noOtherInReach = sentence("fake/no-other-in-reach");
+const command = (what: string, node: string) => ({ kind: "run", command: { argv: [what, node] } }) as const;
+
+function promote(target: string, more: Partial<Step>): Step {
+  return {
+    title: sentence("fake/turn-on"),
+    node: target,
+    effect: command("promote", target),
+    changes: true,
+    deadlineMs: 5_000,
+    preconditions: [is("h1", "stopped"), is(target, "standby"), noPrimary, noOther],
+    postconditions: [is(target, "primary")],
+    undo: { kind: "none", reason: sentence("fake/undo-none") },
+    ...more,
+  };
+}
+
+/** As PostgreSQL's: the old primary is stopped, and a standby promoted that has received everything. */
+const switchover: Step = {
+  title: sentence("fake/turn-on"),
+  node: "h1",
+  effect: command("stop", "h1"),
+  changes: true,
+  takesBack: true,
+  deadlineMs: 5_000,
+  preconditions: [is("h1", "primary")],
+  postconditions: [is("h1", "stopped")],
+  undo: {
+    kind: "by",
+    title: sentence("fake/turn-off"),
+    node: "h1",
+    effect: command("start", "h1"),
+    deadlineMs: 5_000,
+    awaited: [is("h1", "stopped")],
+    endedBy: [sentence("fake/another")],
+    preconditions: [is("h1", "stopped"), noOtherInReach],
+    postconditions: [is("h1", "primary")],
+  },
+};
+
+function recovery(action: string, stepsTo: (target: string) => readonly Step[]) {
+  return {
+    action,
+    risk: "R1",
+    answers: [],
+    verifyWithinMs: 5_000,
+    objections: () => [],
+    targets: () => ["h2", "h3"].map((target) => ({ target, objections: [] })),
+    plan: (_now: Seen, target: string) => ({
+      steps: stepsTo(target),
+      warnings: [],
+      assumptions: [...(stepsTo(target)[0]?.preconditions ?? [])],
+      goal: [is(target, "primary")],
+    }),
+  } as const;
+}
+
+const engine: AnyEngine = defineEngine<SettingFields, Probes, Seen>({
+  ...readsNothing,
+  judge: checkBy<Seen>({
+    "fake/is": (now, { host, state }) => (now[String(host)] === state ? null : sentence("fake/other")),
+    // As in PostgreSQL: a promotion has to see all servers, the way back only those that are there.
+    "fake/no-other": (now) =>
+      hosts.every((host) => now[host] === "standby" || now[host] === "stopped") ? null : sentence("fake/other"),
+    "fake/no-other-in-reach": (now) =>
+      hosts.some((host) => now[host] === "primary" || now[host] === null) ? sentence("fake/other") : null,
+    "fake/another": (now) => (now["h2"] === "primary" || now["h3"] === "primary" ? null : sentence("fake/other")),
+    "fake/no-primary": (now) => (Object.values(now).includes("primary") ? sentence("fake/other") : null),
+  }),
+  recoveries: [
+    recovery("fake/switchover", (target) => [switchover, promote(target, { takesBack: true })]),
+    recovery("fake/failover", (target) => [promote(target, { preconditions: [is("h1", "stopped"), noOther] })]),
+  ],
+});
+
+interface Host extends RacingHost {
+  server: Server;
+}
+
+interface Round {
+  readonly mostPrimaries: number;
+  readonly primaries: number;
+  readonly end: string;
+  readonly isPromotionSent: boolean;
+  readonly pauses: number;
+}
+
+/**
+ * What may befall everybody, or the target, its host and the desktop's process alone. `taken-over`: beside what befalls everybody, somebody who
+ * knows of no lease promotes a standby as soon as the primary is stopped, and every third answer of a host is missing.
+ */
+type Luck = keyof typeof rounds;
+
+/**
+ * One desktop moves the primary's role to h2; another sees that there is no primary, and promotes h3. At some moment a host may be lost to one
+ * of them for good, and the first desktop's process may end and be started anew; each command may be late, lost, or not leave at all.
+ */
+async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
+  const random = randomFrom(seed);
+  const timeline = new Timeline();
+  const isRough = luck !== "target-only";
+  const isTakenOver = luck === "taken-over";
+  const state = new Map(
+    hosts.map((host): [string, Host] => [host, { lease: null, server: host === "h1" ? "primary" : "standby" }]),
+  );
+  const hostOf = (node: string): Host => {
+    const host = state.get(node);
+    if (host === undefined) throw new Error(`no host ${node}`);
+    return host;
+  };
+  const primaries = (): number => [...state.values()].filter(({ server }) => server === "primary").length;
+  const lost = ["a", "b"].map((desktop) => ({
+    desktop,
+    node: isRough ? hosts[Math.floor(random() * 3)] : "h2",
+    at: random() < 0.5 ? random() * 20_000 : Infinity,
+  }));
+  const reaches = (desktop: string, node: string): boolean =>
+    !lost.some((one) => one.desktop === desktop && one.node === node && one.at <= timeline.now);
+  const isLost = (desktop: string, node: string): boolean =>
+    lost.some((one) => one.desktop === desktop && one.node === node && one.at + hostLostMs <= timeline.now);
+  const diesAt = random() < 0.3 ? random() * 30_000 : Infinity;
+  /** What only others ever reach nobody here can see, and no rule can help. */
+  const promoteAnother = (): void => {
+    const seen = ["h2", "h3"].filter(
+      (node) => !lost.some((one) => one.desktop === "a" && one.node === node && one.at < Infinity),
+    );
+    const chosen = seen[Math.floor(random() * seen.length)];
+    if (chosen !== undefined) hostOf(chosen).server = "primary";
+  };
+  let mostPrimaries = 1;
+  let pauses = 0;
+  let ids = 0;
+  let isPromotionSent = false;
+  const shared: Race = {
+    timeline,
+    random,
+    cluster,
+    engine,
+    isLeased,
+    hostOf,
+    reaches,
+    sleepiness: isRough ? 0.03 : 0,
+    memories: new Map(),
+    look: async (desktop, hop) => {
+      const seen: Record<string, Server | null> = {};
+      for (const host of hosts) {
+        await hop();
+        const isMissed = !reaches(desktop, host) || (isTakenOver && random() < 0.33);
+        if (!isLost(desktop, host)) seen[host] = isMissed ? null : hostOf(host).server;
+      }
+      return seen;
+    },
+    carryOut: async (id, node, effect, hop) => {
+      const host = hostOf(node);
+      const what = effect.kind === "run" ? effect.command.argv[0] : "";
+      const mayFail = isRough || what === "promote";
+      if (!reaches(id.slice(0, 1), node) || (mayFail && random() < 0.2)) return { kind: "not-sent", reason: linkLost };
+      if (what === "promote" && id.startsWith("a")) isPromotionSent = true;
+      const isDone = !mayFail || random() < 0.9;
+      // On the node it goes on without the desktop, and keeps its host.
+      host.isWorking = true;
+      shared.memories.set(id, { kind: "unknown", reason: linkLost });
+      const answer = { kind: "answered", output: "", problem: isDone ? null : sentence("fake/exit-1") } as const;
+      const work = timeline.wait(random() * 10_000).then(() => {
+        host.isWorking = false;
+        if (isDone) host.server = what === "stop" ? "stopped" : "primary";
+        if (isDone && what === "stop" && isTakenOver) promoteAnother();
+        mostPrimaries = Math.max(mostPrimaries, primaries());
+        shared.memories.set(id, answer);
+      });
+      if (mayFail && random() < 0.05) return { kind: "unknown", reason: linkLost };
+      await work;
+      await hop();
+      return answer;
+    },
+    nextId: () => (ids += 1),
+    paused: () => (pauses += 1),
+  };
+
+  const over = new Set<string>();
+  const journal = journalInMemory();
+  const recover = async (name: string, action: string, target: string): Promise<void> => {
+    const isFirst = name === "a";
+    const ended = ({ endedAt }: RunRecord): void => void (endedAt !== null && over.add(name));
+    const runner = desktopIn(shared, name, ended, isFirst ? journal : journalInMemory(), isFirst ? diesAt : Infinity);
+    for (let tries = 0; tries < 20 && !over.has(name); tries += 1)
+      try {
+        const answer = await runner.plan(cluster, action, target);
+        if (answer.state === "refused") throw new RecoveryError("refused", answer.objections[0] ?? linkLost);
+        await runner.approve(answer.plan.planId, answer.plan.fingerprint, "", "race");
+        return;
+      } catch (error) {
+        if (!(error instanceof RecoveryError)) throw error;
+        await timeline.wait(random() * 5_000);
+      }
+    over.add(name);
+  };
+  void recover("a", "fake/switchover", "h2");
+  void timeline.wait(random() * 20_000).then(() => recover("b", "fake/failover", "h3"));
+  if (diesAt < Infinity)
+    void timeline.wait(diesAt + random() * (isRough ? 90_000 : 20_000)).then(async () => {
+      await desktopIn(shared, "a", () => undefined, journal).takeUpLeft();
+      over.add("a").add("a again");
+    });
+  await timeline.runUntil(() => over.size === (diesAt < Infinity ? 3 : 2));
+  // What is still on its way arrives.
+  const settledAt = timeline.now + 20_000;
+  void timeline.wait(20_000);
+  await timeline.runUntil(() => timeline.now >= settledAt);
+  const end = journal.runs().at(-1)?.state ?? "none";
+  return { mostPrimaries, primaries: primaries(), end, isPromotionSent, pauses };
+}
+
+/** How often a switchover ended how. */
+async function count(
+  luck: Luck,
+  judge: (seed: number, round: Round) => void,
+): Promise<Readonly<Record<string, number>>> {
+  const ends: Record<string, number> = {};
+  for (let seed = 1; seed <= rounds[luck]; seed += 1) {
+    const round = await race(seed, luck);
+    judge(seed, round);
+    const end = `${round.end}, promotion ${round.isPromotionSent ? "" : "not "}sent, ${round.primaries} primary`;
+    ends[end] = (ends[end] ?? 0) + 1;
+  }
+  console.log(`switchovers beside a failover, ${rounds[luck]} rounds, ${luck}`, ends);
+  return ends;
+}
+
+// Each long run needs about a minute of CPU time, and the machine may be busy.
+describe("a switchover that ends midway, beside another desktop that fails over", { timeout: 900_000 }, () => {
+  it(`makes no second primary in ${rounds.rough} rounds, whoever sleeps, dies or loses a host`, async () => {
+    const ends = await count("rough", (seed, { mostPrimaries }) => expect([seed, mostPrimaries]).toEqual([seed, 1]));
+    expect(ends["undone, promotion not sent, 1 primary"]).toBeGreaterThan(rounds.rough / 50);
+  });
+
+  it(`makes none in ${rounds["taken-over"]} rounds in which somebody else promotes a standby meanwhile, and answers are missing`, async () => {
+    const ends = await count("taken-over", (seed, { mostPrimaries }) =>
+      expect([seed, mostPrimaries]).toEqual([seed, 1]),
+    );
+    expect(ends["failed, promotion not sent, 1 primary"]).toBeGreaterThan(rounds["taken-over"] / 50);
+  });
+
+  it(`leaves a primary in each of ${rounds["target-only"]} rounds in which the target, its host or the desktop's process is lost before the promotion is sent`, async () => {
+    await count("target-only", (seed, { mostPrimaries, primaries, isPromotionSent }) =>
+      expect([seed, mostPrimaries, isPromotionSent || primaries === 1]).toEqual([seed, 1, true]),
+    );
+  });
+
+  it("and without the lease the same rounds make two", async () => {
+    let two = 0;
+    for (let seed = 1; seed <= 200; seed += 1) if ((await race(seed, "rough", false)).mostPrimaries > 1) two += 1;
+    expect(two).toBeGreaterThan(5);
+  });
+});

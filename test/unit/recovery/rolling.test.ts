@@ -1,0 +1,67 @@
+import { describe, expect, it } from "vitest";
+import { turnsLeftBy } from "../../../contract/logic/turns";
+import type { FakeStep } from "../../support/fake-service";
+import { world, type World } from "./world";
+
+const steps = ["a", "b", "c"].flatMap((turnOf): readonly FakeStep[] => [
+  { name: `stop-${turnOf}`, undo: "by", takesBack: true, turnOf },
+  { name: `start-${turnOf}`, undo: "none", turnOf },
+]);
+
+function stopAt(made: World, name: string): void {
+  made.service.onSend = (line) => void (line === `turn on ${name}` && made.runner.stop(made.last().runId));
+}
+
+async function goOn(made: World): Promise<void> {
+  const { runId } = made.runner.acknowledge(made.last().runId, "seen");
+  const answer = await made.runner.planRest(runId);
+  if (answer.state === "refused") throw new Error(JSON.stringify(answer.objections));
+  await made.approve(answer.plan);
+  await made.idle();
+}
+
+describe("work from member to member", () => {
+  it("is stopped when the server whose turn it is runs again", async () => {
+    const made = world(steps);
+    stopAt(made, "stop-a");
+    expect((await made.run()).state).toBe("stopped");
+    expect(made.service.sends).toEqual(["turn on stop-a", "turn on start-a"]);
+  });
+
+  it("stops no server for a turn that has only been prepared", async () => {
+    const made = world([{ name: "hand-over-a", undo: "by", turnOf: "a" }, ...steps]);
+    stopAt(made, "hand-over-a");
+    await made.run();
+    expect(made.service.sends).toEqual(["turn on hand-over-a"]);
+  });
+
+  it("goes on with those that are left, however often it was interrupted, also after the app was started anew", async () => {
+    const made = world(steps);
+    stopAt(made, "stop-a");
+    await made.run();
+    made.restart();
+    stopAt(made, "start-b");
+    await goOn(made);
+    expect(turnsLeftBy(made.last())).toEqual({ done: ["a", "b"], left: ["c"] });
+    await goOn(made);
+    expect([made.last().state, turnsLeftBy(made.last())]).toEqual(["done", null]);
+    expect(made.service.sends).toEqual(steps.map(({ name }) => `turn on ${name}`));
+  });
+
+  it.each(["not-sent", "lost-without-effect", "problem-without-effect"] as const)(
+    "does not count a turn whose end was %s",
+    async (fault) => {
+      const made = world(steps);
+      made.service.faults.set("turn on start-b", fault);
+      expect(turnsLeftBy(await made.run())).toEqual({ done: ["a"], left: ["b", "c"] });
+    },
+  );
+
+  it("does not go on from a run that a later one has overtaken", async () => {
+    const made = world(steps);
+    stopAt(made, "stop-a");
+    const { runId } = await made.run();
+    await goOn(made);
+    expect(await made.runner.planRest(runId)).toMatchObject({ objections: [{ code: "recovery/rest-overtaken" }] });
+  });
+});

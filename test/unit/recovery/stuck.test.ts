@@ -1,0 +1,30 @@
+import { expect, it } from "vitest";
+import { createLeases } from "../../../main/recovery/lease/lease";
+import { fakeClock } from "../../support/fake-clock";
+import { fakeCluster } from "../../support/fake-service";
+
+it("a run is refused a host that a killed command keeps, with its process, since when it hangs, and whose it is", async () => {
+  const clock = fakeClock();
+  const holder = { runId: "r1", operator: "ann", desktop: "desk", action: "fake/turn-all-on", cluster: "orders" };
+  const stuck = { pid: 4711, name: "cp", ageMs: 300_000 };
+  const leases = createLeases({
+    clock,
+    ask: () => Promise.resolve({ kind: "other", id: "x", ageMs: 400_000, holder, stuck }),
+    awaySince: () => null,
+    newId: () => "mine",
+    pause: clock.pause,
+    every: () => () => undefined,
+  });
+  const told = {
+    code: "recovery/lease-stuck",
+    facts: { node: "n1", pid: 4711, name: "cp", operator: "ann", desktop: "desk", cluster: "orders" },
+  };
+  // Also where the run is this desktop's own, and over: its process is not.
+  for (const isOver of [() => false, () => true]) {
+    const taken = await leases.take(fakeCluster, ["n1"], { ...holder, runId: "r2" }, isOver);
+    expect(taken).toMatchObject({ refused: told });
+  }
+  const rival = await leases.rival(fakeCluster, { ...holder, runId: "r2" }, () => false);
+  expect(rival).toMatchObject(told);
+  expect(Number(rival?.facts["since"])).toBe(clock.nowMs() - stuck.ageMs);
+});

@@ -1,0 +1,100 @@
+import { describe, expect, it } from "vitest";
+import type { History } from "../../../contract/model/history";
+import { listMetrics } from "../../../contract/logic/metrics";
+import { formatCsv } from "../../../main/report/as-csv";
+import { chooseTicks } from "../../../renderer/charts/axis-model";
+import { buildRows, findGaps, indexUsualRange, listCsvRows, specifyChart } from "../../../renderer/charts/series-model";
+import { countBins, listBars } from "../../../renderer/views/balance/balance-model";
+import { findWorstPartition, layOutTopics } from "../../../renderer/views/consistency/partition-model";
+import { pickKeyMetrics, summarizeMetric } from "../../../renderer/views/metrics/key-metrics";
+import { allClusterIds, assessmentOfCase } from "../../../tools/gallery/recorded-fleet";
+
+const read = (clusterId: string) => assessmentOfCase(clusterId, 1_800_000_000_000);
+const point = (atMs: number, mean: number) => ({ atMs, low: mean, mean, high: mean });
+const history: History = {
+  stepMs: 10,
+  gapMs: 25,
+  untilMs: 110,
+  problem: null,
+  series: [
+    { series: "level", points: [0, 10, 20, 100, 110].map((atMs) => point(atMs, 0)) },
+    { series: "a", points: [point(0, 1), point(20, 3), point(100, 4), point(110, 5)] },
+  ],
+};
+const window = { fromMs: 0, untilMs: 110 };
+
+describe("a time chart", () => {
+  it("breaks a line where its server was not read and where the cluster was not polled", () => {
+    expect(buildRows(history, ["a"], window).map(({ values }) => values[0])).toEqual([1, null, 3, null, 4, 5]);
+    expect(findGaps(history, window)).toEqual([{ fromMs: 20, untilMs: 100 }]);
+  });
+
+  it("has round ticks in the unit of the metric", () => {
+    expect(chooseTicks(100 * 2 ** 20, "bytes").map((tick) => tick / 2 ** 20)).toEqual([0, 32, 64, 96, 128]);
+    expect(chooseTicks(100_000, "duration")).toEqual([0, 30_000, 60_000, 90_000, 120_000]);
+    expect(chooseTicks(0.97, "ratio")).toEqual([0, 0.25, 0.5, 0.75, 1]);
+    expect([chooseTicks(0, "count"), chooseTicks(NaN, "count")]).toEqual([
+      [0, 1],
+      [0, 1],
+    ]);
+  });
+
+  it("has a usual range after three days, which one bad day does not widen", () => {
+    const day = 86_400_000;
+    const usualAfter = (means: number[]) =>
+      indexUsualRange(means.map((mean, at) => point(at * day, mean)))(means.length * day);
+    expect(usualAfter([10, 12])).toBeNull();
+    expect(usualAfter([10, 12, 11])).toEqual([10, 12]);
+    expect(usualAfter([10, 12, 900, 11, 9, 10])).toEqual([10, 12]);
+  });
+
+  it("keeps a server's colour, and exports names as text and no row for a gap", () => {
+    const [metric] = listMetrics(read("postgresql/healthy")).filter(({ id }) => id.endsWith("figure.connections"));
+    const spec = specifyChart(metric!, ["pg-3"], ["pg-1", "pg-2", "pg-3"]);
+    expect(spec).toMatchObject({ limit: 60, lines: [{ subject: "pg-3", colour: 2 }] });
+    const hostile = { ...spec, lines: [{ subject: "=cmd()", series: "a", colour: 0 }] };
+    const lines = formatCsv(listCsvRows([hostile], history, window, () => "Connections"))
+      .trim()
+      .split("\r\n");
+    expect(lines).toHaveLength(5);
+    expect(lines[1]).toBe(`"1970-01-01T00:00:00.000Z","Connections","'=cmd()","count",1,1,1`);
+  });
+});
+
+describe("key metrics", () => {
+  it.each(allClusterIds().filter((id) => id.endsWith("/healthy")))("of %s include the engine's own", (id) => {
+    const { engine } = read(id);
+    const own = pickKeyMetrics(engine, listMetrics(read(id))).filter(({ group }) => group !== "hosts");
+    expect(own.length).toBeGreaterThanOrEqual(2);
+  });
+
+  it("count the servers that are missing from a total", () => {
+    const metric = listMetrics(read("postgresql/standby-stopped")).find(({ id }) => id.endsWith("figure.connections"));
+    expect(summarizeMetric(metric!)).toMatchObject({ isTotal: true, unreadCount: 1 });
+  });
+});
+
+describe("balance bars", () => {
+  it("stand together by rack, and a histogram counts each once", () => {
+    const bars = listBars(read("hdfs/healthy-uneven").balances[0]!);
+    expect(bars.map(({ group }) => group)).toEqual(["/rack-1", "/rack-2", "/rack-2"]);
+    expect(countBins(bars, 0.5, 2).map(({ inside, outside }) => inside + outside)).toEqual([2, 1]);
+  });
+
+  it("have no value for a server that was not read", () => {
+    const bars = listBars(read("postgresql/standby-stopped").balances[0]!);
+    expect(bars.filter(({ value }) => value === null).map(({ member }) => member)).toEqual(["pg-3"]);
+  });
+});
+
+describe("the partition map", () => {
+  it("puts the worst topic first and wraps long ones", () => {
+    const lines = layOutTopics(read("kafka/two-brokers-killed").consistency.partitions!, "", 4);
+    expect(lines.slice(0, 3).map(({ topic, states }) => `${topic} ${states}`)).toEqual([
+      "drafts 0",
+      "orders 1111",
+      "orders 11",
+    ]);
+    expect(findWorstPartition(lines)).toEqual({ topic: "drafts", index: 0 });
+  });
+});

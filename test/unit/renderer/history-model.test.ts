@@ -1,0 +1,49 @@
+import { describe, expect, it } from "vitest";
+import { levelPlaces } from "../../../contract/model/history";
+import { listMetrics } from "../../../contract/logic/metrics";
+import { gapsOf, levelSpans, stretches } from "../../../renderer/charts/history-model";
+import { assessmentAt } from "../store/assessments";
+
+const point = (atMs: number, value = 1) => ({ atMs, low: value, mean: value, high: value });
+
+describe("the course of a figure", () => {
+  it("breaks where nothing was read, before, between and after", () => {
+    const points = [point(100), point(110), point(200)];
+    expect(stretches(points, 25).map((stretch) => stretch.map(({ atMs }) => atMs))).toEqual([[100, 110], [200]]);
+    expect(gapsOf(points, { fromMs: 0, untilMs: 300 }, 25)).toEqual([
+      { fromMs: 0, untilMs: 100 },
+      { fromMs: 110, untilMs: 200 },
+      { fromMs: 200, untilMs: 300 },
+    ]);
+  });
+
+  it("is one gap when nothing was read at all", () => {
+    expect(gapsOf([], { fromMs: 0, untilMs: 300 }, 25)).toEqual([{ fromMs: 0, untilMs: 300 }]);
+  });
+
+  it("joins stretches of one level and never over a gap", () => {
+    const at = (atMs: number, level: (typeof levelPlaces)[number]) => point(atMs, levelPlaces.indexOf(level));
+    expect(
+      levelSpans([at(0, "ok"), at(10, "ok"), at(20, "critical"), at(100, "critical"), at(110, "unknown")], 10, 25),
+    ).toEqual([
+      { level: "ok", fromMs: 0, untilMs: 20 },
+      { level: "critical", fromMs: 20, untilMs: 30 },
+      { level: "critical", fromMs: 100, untilMs: 110 },
+      { level: "unknown", fromMs: 110, untilMs: 120 },
+    ]);
+  });
+
+  it("has a metric for every numeric figure, and for a charted one that is missing now", () => {
+    const assessment = assessmentAt(0, 1);
+    const [member] = assessment.members;
+    const figure = { state: "missing", reason: { code: "probe/not-told", facts: {} }, evidence: null } as const;
+    const listWith = (more: object) =>
+      listMetrics({ ...assessment, members: [{ ...member!, figures: [{ ...member!.figures[0]!, ...more }] }] }).filter(
+        ({ group }) => group === "servers",
+      );
+    const lag = [{ unit: "bytes", lines: [{ subject: "db-2", series: "member/postgresql/figure.lagBytes/db-2" }] }];
+    expect(listWith({})).toMatchObject(lag);
+    expect(listWith({ figure, charted: "bytes" })).toMatchObject(lag);
+    expect(listWith({ figure })).toEqual([]);
+  });
+});

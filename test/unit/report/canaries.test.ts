@@ -1,0 +1,115 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { redactAll } from "../../../contract/logic/redact";
+import { sentence } from "../../../contract/i18n/message";
+import { catalogues } from "../../../main/core/catalogue";
+import { postgresql } from "../../../main/engine/postgresql";
+import { reportAsHtml } from "../../../main/report/as-html";
+import { reportAsJson } from "../../../main/report/as-json";
+import { buildReport } from "../../../main/report/build-report";
+import { assessCase } from "../../../tools/record/judged";
+import { world } from "../recovery/world";
+
+/** Characters that one notation or another has to escape; the canary stands after them, where a reader that stops early leaves it. */
+const odd = ["", "'", '"', "\\", " ", "=", "@", "%", "数", "$(x)"];
+const canaries = Array.from({ length: 50 }, (_, at) => `K${String(at).padStart(2, "0")}`.repeat(3));
+const secrets = canaries.map((canary, at) => `a${odd[at % odd.length] ?? ""}b ${canary}`);
+
+const doubled = (text: string): string => text.replaceAll("'", "''");
+const escaped = (text: string): string => text.replace(/['\\]/g, String.raw`\$&`);
+
+/** A secret as each kind of host writes it; their own programs read these lines. */
+const written: Readonly<Record<string, (secret: string) => string>> = {
+  "a connection string": (secret) => `host=p1 password='${escaped(secret)}' user=rep`,
+  "postgresql.auto.conf": (secret) =>
+    `primary_conninfo = '${doubled(`host=p1 password='${escaped(secret)}' user=rep`).replaceAll("\\", "\\\\")}'`,
+  "an address": (secret) => `upstream postgresql://rep:${encodeURIComponent(secret)}@p1:5432/db?sslmode=prefer`,
+  "patroni.yml": (secret) => `  replication:\n    username: rep\n    password: '${doubled(secret)}'\n`,
+  "an answer in JSON": (secret) =>
+    JSON.stringify([{ name: "x", db_password: secret }, `password=${JSON.stringify(secret)}`]),
+  "redis.conf": (secret) => `requirepass ${JSON.stringify(secret)}\nmasterauth ${JSON.stringify(secret)}`,
+  "an HTTP header": (secret) =>
+    `Authorization: Basic ${Buffer.from(`rep:${secret}`).toString("base64")}\r\nAccept: */*`,
+  "a command": (secret) => `PGPASSWORD='${secret.replaceAll("'", String.raw`'\''`)}' psql -h p1`,
+  "a logged statement": (secret) => `[7] STATEMENT:  ALTER ROLE rep PASSWORD '${doubled(secret)}'`,
+};
+const texts = Object.entries(written).flatMap(([where, write]) =>
+  secrets.map((secret, at) => ({ where, canary: canaries[at] ?? "", text: write(secret) })),
+);
+
+/** The canaries that a text shows, in any of six encodings; quotes and percent signs leave their letters as they are. */
+function shownIn(text: string): readonly string[] {
+  return canaries.filter((canary) => {
+    const bytes = Buffer.from(canary);
+    // Base64 of what stands within a text depends on where it begins.
+    const whole = (skip: number): Buffer => bytes.subarray(skip, bytes.length - ((bytes.length - skip) % 3));
+    const base64 = [0, 1, 2].map((skip) => whole(skip).toString("base64"));
+    const forms = [
+      canary,
+      canary.split("").reverse().join(""),
+      bytes.toString("hex"),
+      ...base64,
+      encodeURIComponent(canary),
+      bytes.toString("utf16le"),
+    ];
+    return forms.some((form) => text.includes(form));
+  });
+}
+
+let printed = "";
+beforeEach(() => {
+  printed = "";
+  for (const stream of [process.stdout, process.stderr])
+    vi.spyOn(stream, "write").mockImplementation((chunk) => ((printed += String(chunk)), true));
+});
+afterEach(() => vi.restoreAllMocks());
+
+it("finds a canary in every encoding it is looked for in, and where nothing takes it out", () => {
+  for (const { text, canary } of texts) expect(shownIn(text)).toContain(canary);
+});
+
+it("none of 50 passwords, as nine kinds of hosts write them, stands in the evidence", () => {
+  const leaks = texts.filter(
+    ({ text }) => shownIn(JSON.stringify(redactAll({ raw: text, rows: [{ text }] }))).length > 0,
+  );
+  expect(leaks).toEqual([]);
+});
+
+it("none stands in a report, in the journal or in what is printed", async () => {
+  const raw = texts.map(({ text }) => text).join("\n");
+  const here = world([{ name: "a", undo: "by" }]);
+  here.service.output = raw;
+  const run = await here.run();
+  expect(run.state).toBe("done");
+
+  const assessment = postgresql.open((opened) => assessCase(opened, "healthy"));
+  const problem = sentence("wire/statement-failed", { service: "PostgreSQL", node: "p1", problem: raw });
+  const report = buildReport({
+    cluster: { clusterId: "c", name: "c", engine: "postgresql", nodes: [], members: [], addedAt: 0 },
+    assessment: { ...assessment, nodes: assessment.nodes.map((one) => ({ ...one, problem })) },
+    past: { fromMs: 0, untilMs: 0, watched: [], episodes: [], missingBeforeMs: null, problem: null },
+    changes: null,
+    mutes: [],
+    runs: [{ ...run, verdict: problem }],
+    journalHead: "",
+    journalProblem: null,
+    evidence: texts.map(({ text, where }) => ({
+      id: where,
+      node: "p1",
+      ask: where,
+      outcome: "value",
+      takenAt: 0,
+      tookMs: 0,
+      rawBytes: text.length,
+      raw: text,
+      problem: null,
+    })),
+    generatedAt: 0,
+    operator: "admin",
+    appVersion: "0",
+    language: "en",
+  });
+  expect(shownIn(reportAsHtml(report, catalogues.en))).toEqual([]);
+  expect(shownIn(reportAsJson(report))).toEqual([]);
+  expect(shownIn(JSON.stringify(here.journal.lines))).toEqual([]);
+  expect(shownIn(printed)).toEqual([]);
+});

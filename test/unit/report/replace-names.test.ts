@@ -1,0 +1,62 @@
+import { expect, it } from "vitest";
+import type { Cluster } from "../../../contract/model/inventory";
+import { catalogues } from "../../../main/core/catalogue";
+import { engines } from "../../../main/engine/registry";
+import { reportAsHtml } from "../../../main/report/as-html";
+import { reportAsJson } from "../../../main/report/as-json";
+import { buildReport } from "../../../main/report/build-report";
+import { withNamesReplaced } from "../../../main/report/replace-names";
+import { casesOf, readCase } from "../../../tools/record/case";
+import { assessCase } from "../../../tools/record/judged";
+
+/** As a report of the case is made, by somebody and of hosts that are reached by their own names. */
+function reportOf(engine: string, name: string) {
+  const { members } = readCase(engine, name);
+  const nodes = [...new Set(members.map(({ member }) => member.node))];
+  const cluster: Cluster = {
+    clusterId: "case",
+    name: "orders-pg",
+    engine,
+    nodes: nodes.map((node) => ({ node, login: { host: `${node}.prod.example.com`, user: "wanda" } })),
+    members: members.map(({ member }) => member),
+    addedAt: 0,
+  };
+  const found = engines.find(({ id }) => id === engine);
+  const assessment = found!.open((opened) => assessCase(opened, name));
+  return buildReport({
+    cluster,
+    assessment: { ...assessment, name: cluster.name },
+    past: { fromMs: 0, untilMs: 0, watched: [], episodes: [], missingBeforeMs: null, problem: null },
+    changes: { sinceMs: 0, joined: [], left: ["gone-7"], others: [] },
+    mutes: [],
+    runs: [],
+    journalHead: "",
+    journalProblem: null,
+    evidence: [],
+    generatedAt: 0,
+    operator: "wanda",
+    appVersion: "0",
+    language: "en",
+  });
+}
+
+it.each(engines.map(({ id }) => id))(
+  "of %s no name of a host, address or person is left, and all findings are",
+  (engine) => {
+    for (const name of casesOf(engine)) {
+      const report = reportOf(engine, name);
+      const [shared] = withNamesReplaced([report]) as [typeof report];
+      const hidden = ["orders-pg", "wanda", "example", "gone-7", ...report.cluster.nodes.map(({ node }) => node)];
+      for (const text of [
+        reportAsHtml(shared, catalogues.en).replaceAll(/<style>.*?<\/style>|<[^>]+>/gs, " "),
+        reportAsJson(shared),
+      ]) {
+        const left = hidden.filter((one) => new RegExp(`(?<![\\w-])${one}(?![\\w-])`).test(text));
+        expect([name, left, text.match(/\b198\.18\.\d+\.\d+\b/)?.[0]]).toEqual([name, [], undefined]);
+      }
+      expect(shared.assessment.findings.map(({ code, level }) => [code, level])).toEqual(
+        report.assessment.findings.map(({ code, level }) => [code, level]),
+      );
+    }
+  },
+);

@@ -1,0 +1,76 @@
+import { expect, it } from "vitest";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Reported } from "../../../contract/model/report";
+import { say } from "../../../contract/i18n/format-message";
+import { toldFrom } from "../../../main/core/handlers/export-report";
+import { catalogues } from "../../../main/core/catalogue";
+import { postgresql } from "../../../main/engine/postgresql";
+import { changesSince, lastReport, reportedOf, withReport } from "../../../main/report/since-last";
+import { assessCase } from "../../../tools/record/judged";
+
+const minuteMs = 60_000;
+const at = (minutes: number, clusterId = "orders"): Reported => ({
+  clusterId,
+  untilMs: minutes * minuteMs,
+  members: [],
+  tolerances: [],
+});
+
+it.each([
+  ["of a time that it was watched", 100, null, 400, 600],
+  ["not of the time before it was added", 800, null, 400, 800],
+  ["from where the last one ended", 100, 900, "last", 900],
+  ["of everything where there was none", 100, null, "last", 100],
+] as const)("a report tells %s", (_what, addedAt, untilMs, periodMs, fromMs) => {
+  expect(toldFrom({ addedAt }, untilMs === null ? null : { untilMs }, periodMs, 1_000)).toBe(fromMs);
+});
+
+it("takes a report that is saved in several formats for one, and one of another cluster for none", () => {
+  let kept = [at(0), at(5, "payments")];
+  for (const minutes of [100, 110, 122]) {
+    expect(lastReport(kept, "orders", minutes * minuteMs)).toEqual(at(0));
+    kept = withReport(kept, at(minutes));
+  }
+  expect(kept).toEqual([at(5, "payments"), at(0), at(122)]);
+  expect(lastReport(kept, "orders", 200 * minuteMs)).toEqual(at(122));
+  // The clock was set back since: the time between is told again rather than left out.
+  expect(lastReport(kept, "orders", 60 * minuteMs)).toEqual(at(0));
+});
+
+function said(before: Assessment, now: Assessment) {
+  const { joined, left, others } = changesSince(reportedOf(before, 0), reportedOf(now, 1));
+  return { joined, left, others: others.map((one) => say(catalogues.en, "en", one)) };
+}
+
+it("says who joined and left, who has another role or version, and how many may fail now", () => {
+  const healthy = postgresql.open((opened) => assessCase(opened, "healthy"));
+  expect(said(healthy, healthy)).toEqual({ joined: [], left: [], others: [] });
+  const [first, second, third] = healthy.members;
+  const renamed = { ...third!, member: "pg-9" };
+  const upgraded = [first!, second!].map((one) => ({
+    ...one,
+    figures: one.figures.map((named) =>
+      named.name === "postgresql/figure.version" && named.figure.state === "known"
+        ? { ...named, figure: { ...named.figure, value: "18.5" } }
+        : named,
+    ),
+  }));
+  const tolerances = healthy.tolerances.map((one) => ({ ...one, tolerates: 1 }));
+  expect(said(healthy, { ...healthy, members: [...upgraded, renamed], tolerances })).toMatchInlineSnapshot(`
+    {
+      "joined": [
+        "pg-9",
+      ],
+      "left": [
+        "pg-3",
+      ],
+      "others": [
+        "Version: 18.4 → 18.5 (pg-1, pg-2)",
+        "Servers that can be the primary: can still lose 1 (before: 2)",
+      ],
+    }
+  `);
+  // Nothing is known of one that does not answer now.
+  const silent = postgresql.open((opened) => assessCase(opened, "one-node-silent"));
+  expect(said(silent, silent)).toEqual({ joined: [], left: [], others: [] });
+});

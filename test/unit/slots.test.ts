@@ -1,0 +1,64 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { expect, it } from "vitest";
+import { catalogues } from "../../main/core/catalogue";
+import en from "../../renderer/i18n/en.json";
+
+const root = resolve(import.meta.dirname, "../..");
+const english: Readonly<Record<string, string>> = { ...catalogues.en, ...en };
+
+/** `sentence("a/b", { node })`, `word("ui/x")`, `new WireError("silent", { ...about })`, `new SshError("closed", host)`. */
+const made = /\b(sentence|word|new WireError|new SshError)\(\s*"([\w/.-]+)"\s*(\)|,\s*)(?:([\w.]+)\s*(\)|,\s*))?(\{)?/g;
+const prefixes: Readonly<Record<string, string>> = { "new WireError": "wire/", "new SshError": "ssh/" };
+/** What an error of SSH is given later, where it is known: by which hop it was refused. */
+const addedLater: readonly string[] = ["hop"];
+
+/** The names an object literal gives, or null where some come from another one. `at` is its opening brace. */
+function namesIn(text: string, at: number): readonly string[] | null {
+  const names: string[] = [];
+  let depth = 0;
+  let part = "";
+  const note = (): void => {
+    const name = /^\s*(\w+)/.exec(part)?.[1];
+    if (name !== undefined) names.push(name);
+    part = "";
+  };
+  for (let place = at; place < text.length; place += 1) {
+    const character = text[place] ?? "";
+    if (/["'`]/.test(character)) place = text.indexOf(character, place + 1);
+    else if (/[{([]/.test(character)) depth += 1;
+    else if (/[})\]]/.test(character)) depth -= 1;
+    else if (depth === 1 && text.startsWith("...", place)) return null;
+    else if (depth === 1 && character === ",") note();
+    else if (depth === 1) part += character;
+    if (depth === 0) break;
+  }
+  note();
+  return names;
+}
+
+it("every sentence that is made in one piece has all the facts its words name", () => {
+  const files = ["main", "renderer"].flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)),
+  );
+  let checked = 0;
+  const missing = files
+    .filter((file) => /\.tsx?$/.test(file))
+    .flatMap((file) => {
+      const text = readFileSync(join(root, file), "utf8");
+      return [...text.matchAll(made)].flatMap((found) => {
+        const [whole, maker = "", name = "", after, second, afterSecond, brace] = found;
+        const isOfSsh = maker === "new SshError";
+        const isBare = after === ")" || (isOfSsh && afterSecond === ")");
+        const given = isBare ? [] : brace === undefined ? null : namesIn(text, found.index + whole.length - 1);
+        if (given === null || (!isOfSsh && second !== undefined)) return [];
+        checked += 1;
+        const code = `${prefixes[maker] ?? ""}${name}`;
+        const has = new Set([...given, ...(isOfSsh ? ["node", ...addedLater] : [])]);
+        const slots = [...(english[code] ?? "").matchAll(/\{\{\s*(\w+)/g)].map((slot) => slot[1] ?? "");
+        return slots.filter((slot) => !has.has(slot)).map((slot) => `${file}: ${code} lacks ${slot}`);
+      });
+    });
+  expect(missing).toEqual([]);
+  expect(checked).toBeGreaterThan(900);
+});

@@ -1,0 +1,318 @@
+import { execFileSync, spawn } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Past } from "../../../contract/model/past";
+import { sentence } from "../../../contract/i18n/message";
+import { createPast, type PastStore } from "../../../main/store/past";
+import { assessmentAt, withFinding } from "./assessments";
+
+const dayMs = 86_400_000;
+const start = 1_700_000_000_000;
+let directory: string;
+let path: string;
+let now = start;
+const openAt = (maxBytes = 2 ** 26): PastStore => createPast({ path, nowMs: () => now, maxBytes });
+const everMs = 10 * start;
+
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), "evenkeel-past-"));
+  path = join(directory, "past.sqlite");
+  now = start;
+});
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
+
+/** Findings and levels in a line each, in seconds after the start. */
+function told({ episodes }: Past): readonly string[] {
+  const after = (ms: number): number => (ms - start) / 1_000;
+  return episodes.flatMap(({ told: one, fromMs, untilMs, end }) => {
+    const what =
+      one.kind === "level" ? one.level : one.kind === "finding" ? `${one.finding.code} ${one.finding.level}` : null;
+    return what === null ? [] : [`${after(fromMs)}-${after(untilMs)} ${what} ${end}`];
+  });
+}
+
+const noPrimary = "postgresql/NoPrimary";
+
+describe("the evidence of a past finding", () => {
+  const answer = (raw: string) => (id: string) =>
+    ({
+      id,
+      node: "db-2",
+      ask: "show",
+      outcome: "value",
+      takenAt: 0,
+      tookMs: 1,
+      rawBytes: raw.length,
+      raw,
+      problem: null,
+    }) as const;
+
+  it("is the answer it began with, without secrets, over a restart, and of no other moment", async () => {
+    const first = openAt();
+    first.note(withFinding(start, "critical"), answer("password=hunter2 gone"));
+    first.note(withFinding(start + 5_000, "critical"), answer("later"));
+    first.note(withFinding(start + 10_000, null), answer("well"));
+    first.note(withFinding(start + 15_000, "critical"), answer(""));
+    first.note(withFinding(start + dayMs, null), answer("well"));
+    await first.close();
+    const past = openAt();
+    const raws = [-1, 7_000, 10_000, 16_000, dayMs].map(
+      async (ms) => (await past.evidence("one", "e", start + ms))?.raw,
+    );
+    expect(await Promise.all(raws)).toEqual([undefined, "password=[removed] gone", undefined, "", undefined]);
+    await past.forget("one");
+    expect(await past.evidence("one", "e", start)).toBeNull();
+    await past.close();
+  });
+
+  it("is cut, and gives way before any event does, that of an outage last", async () => {
+    const past = openAt(2 ** 20);
+    const long = answer("长".repeat(100_000));
+    past.note(withFinding(start, "critical"), long);
+    for (let at = 1; at < 400; at += 1) past.note(withFinding(start + at, at % 2 === 1 ? "watch" : null), long);
+    const lengths = [0, 1, 399].map(async (ms) => (await past.evidence("one", "e", start + ms))?.raw.length);
+    expect(await Promise.all(lengths)).toEqual([2_731, undefined, 2_731]);
+    const read = await past.read("one", 0, everMs);
+    expect([read.problem, told(read).length]).toEqual([null, 601]);
+    await past.close();
+  });
+});
+
+describe("the past", () => {
+  it("is kept at the pace of a large fleet, which is no whole number", async () => {
+    const past = openAt();
+    past.note({ ...assessmentAt(start, 1), staleAfterMs: 221_764.7 });
+    expect((await past.read("one", 0, everMs)).problem).toBeNull();
+    await past.close();
+  });
+
+  it("keeps an explained line of a log over a restart, once however often it is read or repeated", async () => {
+    const explanation = { code: "postgresql/log.panic", level: "critical" } as const;
+    const line = { member: "db-2", node: "db-2", at: start, text: "PANIC", explanation };
+    const first = openAt();
+    first.noteLines("one", [
+      { ...line, at: start + 900, text: "again" },
+      line,
+      { ...line, member: "db-3", explanation: null },
+    ]);
+    await first.close();
+    const again = openAt();
+    again.noteLines("one", [{ ...line, at: start + 2.5 }]);
+    const { episodes, watched } = await again.read("one", 0, everMs);
+    expect(episodes).toMatchObject([{ told: { kind: "log", atMs: start, text: "PANIC" } }]);
+    expect(watched).toEqual([]);
+    await again.close();
+  });
+
+  it("tells from when until when something was so, and what still is", async () => {
+    const past = openAt();
+    for (const [second, level] of [
+      [0, null],
+      [5, "critical"],
+      [10, "critical"],
+      [15, null],
+      [20, "watch"],
+    ] as const)
+      past.note(withFinding(start + second * 1_000, level));
+    now = start + 21_000;
+    const read = await past.read("one", start, now);
+    expect(told(read)).toEqual([
+      "0-5 ok over",
+      "5-15 critical over",
+      `5-15 ${noPrimary} critical over`,
+      "15-20 ok over",
+      "20-20 watch lasts",
+      `20-20 ${noPrimary} watch lasts`,
+    ]);
+    expect(read).toMatchObject({
+      problem: null,
+      missingBeforeMs: null,
+      watched: [{ fromMs: start, untilMs: start + 20_000 }],
+    });
+    expect((await past.read("one", start + 16_000, start + 18_000)).episodes.map(({ told: one }) => one.kind)).toEqual([
+      "role",
+      "level",
+    ]);
+    await past.close();
+  });
+
+  it("takes one look at something critical for no proof, and tells it from the first look once there is a second", async () => {
+    const past = openAt();
+    const seenOnce = (atMs: number): Assessment => {
+      const seen = withFinding(atMs, "unknown");
+      return {
+        ...seen,
+        findings: seen.findings.map((one) => ({ ...one, reason: sentence("assess/seen-once.reason") })),
+      };
+    };
+    past.note(withFinding(start, null));
+    past.note(seenOnce(start + 5_000));
+    past.note(withFinding(start + 6_000, null));
+    past.note(seenOnce(start + 11_000));
+    const confirmed = withFinding(start + 12_000, "critical");
+    past.note({ ...confirmed, findings: confirmed.findings.map((one) => ({ ...one, firstSeenAt: start + 11_000 })) });
+    now = start + 13_000;
+    expect(told(await past.read("one", start, now))).toEqual([
+      "0-11 ok over",
+      "11-12 critical lasts",
+      `11-12 ${noPrimary} critical lasts`,
+    ]);
+    await past.close();
+  });
+
+  it("does not say that something ended while nobody looked, nor that it went on", async () => {
+    const first = openAt();
+    first.note(withFinding(start, "critical"));
+    first.note(withFinding(start + 5_000, "critical"));
+    await first.close();
+    now = start + 3_600_000;
+    const again = openAt();
+    again.note(withFinding(now, null));
+    const read = await again.read("one", start, now);
+    expect(told(read)).toEqual(["0-5 critical unwatched", `0-5 ${noPrimary} critical unwatched`, "3600-3600 ok lasts"]);
+    expect(read.watched.map(({ fromMs, untilMs }) => untilMs - fromMs)).toEqual([5_000, 0]);
+    await again.close();
+  });
+
+  it("loses nothing to a clock that leaps years ahead and is set back", async () => {
+    const past = openAt();
+    past.note(withFinding(start, "critical"));
+    for (const atMs of [start + 5_000, start + 3_000 * dayMs, start + 3_001 * dayMs, start + 10_000, start + 15_000])
+      past.note(withFinding(atMs, null));
+    now = start + 16_000;
+    const read = await past.read("one", start, now);
+    expect(told(read)).toEqual([
+      "0-5 critical over",
+      `0-5 ${noPrimary} critical over`,
+      "5-5 ok unwatched",
+      "10-15 ok lasts",
+    ]);
+    await past.close();
+  });
+
+  it("keeps thirteen months of days on which something was read", async () => {
+    const past = openAt();
+    for (let day = 0; day < 400; day += 1) {
+      past.note(withFinding(start + day * dayMs, "watch"));
+      past.note(withFinding(start + day * dayMs + 5_000, null));
+      await past.flush();
+    }
+    now = start + 400 * dayMs;
+    const { episodes, watched } = await past.read("one", 0, now);
+    const days = new Set(episodes.map(({ fromMs }) => Math.floor((fromMs - start) / dayMs)));
+    expect([Math.min(...days), days.size, watched.length]).toEqual([4, 396, 396]);
+    await past.close();
+  });
+
+  it("stays within its size: the cluster with the most to tell gives its oldest away, and no other anything", async () => {
+    const maxBytes = 100 * 4096;
+    const past = openAt(maxBytes);
+    past.note(withFinding(start, "watch", { clusterId: "quiet" }));
+    past.note(withFinding(start + 5_000, null, { clusterId: "quiet" }));
+    for (let round = 0; round < 60; round += 1) {
+      for (let at = 0; at < 50; at += 1)
+        past.note(
+          withFinding(start + (round * 50 + at) * 5_000, at % 2 === 0 ? "watch" : null, { clusterId: "noisy" }),
+        );
+      await past.flush();
+    }
+    now = start + 60 * 50 * 5_000;
+    const [quiet, noisy] = await Promise.all(["quiet", "noisy"].map((clusterId) => past.read(clusterId, 0, now)));
+    expect([quiet?.problem, noisy?.problem]).toEqual([null, null]);
+    expect(told(quiet!)).toHaveLength(3);
+    expect(noisy?.episodes.length).toBeGreaterThan(200);
+    expect(noisy?.episodes.at(-1)?.end).toBe("lasts");
+    expect(statSync(path).size).toBeLessThanOrEqual(maxBytes);
+    await past.close();
+  });
+
+  it("says when there was more than one answer holds", async () => {
+    const past = openAt();
+    for (let at = 0; at < 4_000; at += 1) past.note(withFinding(start + at * 5_000, at % 2 === 0 ? "watch" : null));
+    now = start + 4_000 * 5_000;
+    const { episodes, missingBeforeMs } = await past.read("one", start, now);
+    expect(episodes.length).toBeLessThanOrEqual(5_000);
+    expect(missingBeforeMs).toBeGreaterThan(start);
+    expect(missingBeforeMs).toBeLessThanOrEqual(Math.min(...episodes.map(({ fromMs }) => fromMs)));
+    await past.close();
+  });
+
+  it("forgets a cluster and no other", async () => {
+    const past = openAt();
+    for (const clusterId of ["one", "two"]) past.note(assessmentAt(start, 1, clusterId));
+    await past.forget("one");
+    const reads = await Promise.all(["one", "two"].map((clusterId) => past.read(clusterId, 0, everMs)));
+    expect(reads.map(({ episodes, watched }) => [episodes.length, watched.length])).toEqual([
+      [0, 0],
+      [2, 1],
+    ]);
+    await past.close();
+  });
+
+  it("loses nothing it called written when it is killed in the middle", async () => {
+    const writer = spawn(process.execPath, ["--import", "tsx", "test/unit/store/past-writer.ts", path], {
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    let written = -1;
+    await new Promise<void>((resolve) => {
+      createInterface({ input: writer.stdout }).on("line", (line) => {
+        written = Number(line);
+        if (written === 40) writer.kill("SIGKILL");
+      });
+      writer.once("close", () => resolve());
+    });
+    const past = openAt();
+    const { episodes, problem } = await past.read("one", 0, everMs);
+    expect(problem).toBeNull();
+    const findings = episodes.filter(({ told: one }) => one.kind === "finding");
+    expect(findings.length).toBeGreaterThanOrEqual(Math.floor(written / 2) + 1);
+    await past.close();
+  });
+
+  it("moves a damaged file aside, says so, and begins anew", async () => {
+    writeFileSync(path, Buffer.alloc(8_192, "not a database "));
+    const past = openAt();
+    past.note(withFinding(start, null));
+    const read = await past.read("one", start, start);
+    expect(read.problem?.code).toBe("store/past-damaged");
+    expect(told(read)).toEqual(["0-0 ok lasts"]);
+    expect(readdirSync(join(directory, "damaged"))).toContain(`past.sqlite.${start}`);
+    await past.close();
+  });
+
+  it.runIf(process.getuid?.() === 0)(
+    "tells what happened on a full disk, says so, and writes it once there is room",
+    async () => {
+      const disk = join(directory, "disk");
+      mkdirSync(disk);
+      let past: PastStore | null = null;
+      execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", disk]);
+      try {
+        path = join(disk, "past.sqlite");
+        past = openAt();
+        past.note(withFinding(start, null));
+        await past.flush();
+        const ballast = join(disk, "ballast");
+        execFileSync("sh", ["-c", `head -c 2000000 /dev/zero >'${ballast}' 2>/dev/null || true`]);
+        for (let at = 1; at < 400; at += 1)
+          past.note(withFinding(start + at * 5_000, at % 2 === 0 ? null : "critical"));
+        now = start + 400 * 5_000;
+        const full = await past.read("one", start, now);
+        expect(full.problem?.code).toBe("store/past-unwritable");
+        expect(told(full).filter((line) => line.includes(noPrimary))).toHaveLength(200);
+        rmSync(ballast);
+        await past.close();
+        past = openAt();
+        const after = await past.read("one", start, now);
+        expect([after.problem, told(after)]).toEqual([null, told(full)]);
+      } finally {
+        await past?.close();
+        execFileSync("umount", [disk]);
+      }
+    },
+  );
+});

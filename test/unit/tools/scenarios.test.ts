@@ -1,0 +1,18 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { scenariosIn } from "../../../tools/record/scenarios";
+
+it("finds the scenario that records a case, whatever its row is called", () => {
+  const scenarios = scenariosIn(readFileSync("test/live/etcd.test.ts", "utf8"));
+  const rowOf = (name: string): string | undefined =>
+    scenarios
+      .find(({ cases }) => cases.includes(name))
+      ?.title.split(":")[1]
+      ?.trim();
+  expect(scenarios[0]?.title).toContain("live: etcd / A:");
+  expect([rowOf("leader-hung"), rowOf("one-node-silent"), rowOf("folder-closed")]).toEqual([
+    "etcd / leader-hung",
+    "etcd / host-gone",
+    "etcd / replace-member",
+  ]);
+});

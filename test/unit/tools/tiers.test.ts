@@ -1,0 +1,121 @@
+import { describe, expect, it } from "vitest";
+import { findLabFiles, findLabSpecs } from "../../../tools/setup/test-files";
+import { findStaleCoreRows, isCore } from "../../../tools/setup/tiers/core-scenarios";
+import { addOutcomes, evaluateStage, failSkipped } from "../../../tools/setup/tiers/outcome";
+import { concernsEngine, type Scenario } from "../../../tools/setup/tiers/scenario";
+import { selectForCi } from "../../../tools/setup/tiers/selection";
+import { chooseShare, divideIntoShares } from "../../../tools/setup/tiers/shares";
+import { defineLab, unit } from "../../../tools/setup/tiers/stages";
+
+const engines = ["etcd", "hdfs"];
+const scenario = (file: string, title: string, tags: string[] = []): Scenario => ({
+  file: `test/live/${file}.test.ts`,
+  title,
+  fullName: `suite ${title}`,
+  tags,
+});
+const fillFile = (engine: string, count: number) =>
+  Array.from({ length: count }, (_, index) => scenario(engine, `live: ${engine} / row-${index}: works`));
+const core = [
+  scenario("etcd", "live: etcd / A: finds it"),
+  scenario("hdfs", "live: hdfs / take-over: fences (first)"),
+  scenario("installations/etcd-docker", "is fenced", ["core"]),
+];
+const rotating = [
+  ...fillFile("etcd", 40),
+  ...fillFile("hdfs", 40),
+  scenario("installations/etcd-plain", "live: etcd / A: finds it without systemd"),
+];
+const all = [...core, ...rotating];
+const shareCount = divideIntoShares(rotating).length;
+
+describe("the scenarios of a CI run", () => {
+  const runs = Array.from({ length: shareCount }, (_, index) =>
+    selectForCi(all, engines, { commit: `000000${index}` }),
+  );
+
+  it("are core by row in an engine's main file, and by tag elsewhere", () => {
+    expect(all.filter((one) => isCore(one, engines))).toEqual(core);
+  });
+
+  it("always include the core, and each other scenario and the long runs in exactly one share", () => {
+    const countRuns = (one: Scenario) => runs.filter(({ scenarios }) => scenarios.includes(one)).length;
+    expect(shareCount).toBeGreaterThan(1);
+    expect(new Set(core.map(countRuns))).toEqual(new Set([shareCount]));
+    expect(new Set(rotating.map(countRuns))).toEqual(new Set([1]));
+    expect(runs.filter(({ hasLongRuns }) => hasLongRuns)).toHaveLength(1);
+  });
+
+  it("depend on the commit, and not on its abbreviation or the order of the files", () => {
+    expect(chooseShare("394e75c1aa00ff", 7)).toBe(chooseShare("394e75c", 7));
+    expect(divideIntoShares(rotating.toReversed())).toEqual(divideIntoShares(rotating));
+    expect(() => chooseShare("main", 7)).toThrow("not a commit hash");
+  });
+
+  it("are spread over more shares when engines are added", () => {
+    expect(divideIntoShares([...rotating, ...fillFile("mysql", 45)])).toHaveLength(shareCount + 1);
+  });
+
+  it("name what is left out, with the share that runs it", () => {
+    const { summary, scenarios } = selectForCi(all, engines, { commit: "0000000", only: "core" });
+    expect(scenarios).toEqual(core);
+    expect(summary).toContain("  test/live/hdfs.test.ts: 40 of 41 (share 1)");
+  });
+
+  it("can be one share alone, whose files run whole", () => {
+    const { scenarios } = selectForCi(all, engines, { commit: "0000001", share: 1, only: "share" });
+    expect(scenarios).toEqual(all.filter(({ file }) => file.includes("hdfs")));
+    expect(() => selectForCi(all, engines, { commit: "0000000", share: 99 })).toThrow("no share 99");
+  });
+
+  it("are passed to Vitest as a pattern that matches no others", () => {
+    const [stage] = defineLab("heavy-lab", core, all);
+    const pattern = new RegExp(stage!.command.at(-1)!);
+    expect(all.filter(({ fullName }) => pattern.test(fullName))).toEqual([core[1]]);
+  });
+
+  it("report a core row that no scenario has any more", () => {
+    const stale = findStaleCoreRows(all, engines).join("\n");
+    expect(stale).toContain('hdfs.test.ts has no scenario "A"');
+    expect(stale).not.toContain('"take-over"');
+  });
+});
+
+it.each([
+  ["kafka", scenario("kafka-3", "live: kafka / racks: x"), true],
+  ["kafka", scenario("by-rack", "live: kafka / rolling-restart-by-rack: x"), true],
+  ["kafka", scenario("by-rack", "live: cassandra / rolling-restart-by-rack: x"), false],
+  ["postgresql", scenario("installations/postgresql-docker", "fails over"), true],
+  ["patroni", scenario("installations/sudo", "finds Patroni as an ordinary account"), true],
+  ["redis-sentinel", scenario("redis-tls", "is found"), true],
+  ["redis-sentinel", scenario("redis-cluster", "live: redis-cluster / A: x"), false],
+  ["yarn", scenario("installations/hadoop-tarball", "is found"), true],
+])("test:lab %s decides whether to run %o", (engine, one, expected) => {
+  expect(concernsEngine(one, engine)).toBe(expected);
+});
+
+it("finds the files that start a lab, also through a helper", () => {
+  expect(findLabFiles()).toEqual(expect.arrayContaining(["test/app/practise.test.ts", "test/integration/lab/lab.test.ts"]));
+  expect(findLabFiles()).not.toContain("test/integration/core/main-job.test.ts");
+  expect(findLabSpecs()).toContain("test/app/every-engine.spec.ts");
+  expect(findLabSpecs()).not.toContain("test/app/main-job.spec.ts");
+});
+
+describe("a stage", () => {
+  it("is counted by its last closing line, and its failures are repeated", () => {
+    const output = "9 passed, 0 failed, 0 skipped\nfailed: a test\n  its error\nother\n3 passed, 1 failed, 2 skipped";
+    const outcome = evaluateStage(unit, 1, output);
+    expect(outcome).toMatchObject({ passed: 3, failed: 1, skipped: 2, notes: ["failed: a test\n  its error"] });
+    expect(failSkipped(addOutcomes([outcome, outcome]))).toMatchObject({ passed: 6, failed: 6, skipped: 0 });
+  });
+
+  it.each([
+    ["exits with an error after its tests passed", unit, 1, "3 passed, 0 failed, 0 skipped"],
+    ["is killed", unit, null, ""],
+    ["prints no closing line", unit, 0, ""],
+    ["runs no test", unit, 0, "0 passed, 0 failed, 0 skipped"],
+    ["runs fewer tests than were selected", { ...unit, expectedTests: 4 }, 0, "3 passed, 0 failed, 0 skipped"],
+  ])("fails if it %s", (_, stage, exitCode, output) => {
+    expect(evaluateStage(stage, exitCode, output).failed).toBe(1);
+  });
+});

@@ -1,0 +1,65 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it, vi } from "vitest";
+import { createByItself } from "../../../main/core/automatic/scheduler";
+import { openFixture } from "./fixture";
+
+// Only to see the switch that the core gives its scheduler; test/unit/recovery/by-itself.test.ts shows that the scheduler obeys it.
+vi.mock("../../../main/core/automatic/scheduler", { spy: true });
+const isAutomaticOff = () => vi.mocked(createByItself).mock.lastCall![0].isOff();
+
+describe("after a fallback to older data", () => {
+  it.each([
+    ["holds an unknown value", (fixture) => fixture.editJson("inventory.json", ([one]) => (one.environment = "qa"))],
+    ["is cut off", (fixture) => fixture.write("inventory.json", "[{")],
+    ["is missing", (fixture) => rmSync(join(fixture.data, "inventory.json"))],
+  ])("a withdrawn permission stays withdrawn when the inventory %s", async (_name, spoil) => {
+    const fixture = openFixture(2);
+    await fixture.evenkeel("automatic", "orders", "fail-over=on");
+    await fixture.evenkeel("automatic", "orders", "fail-over=off");
+    spoil(fixture);
+    const first = await fixture.evenkeel("automatic", "orders");
+    expect(first.out).toContain("fail-over\toff");
+    expect(first.err).toContain("Automatic recovery is now off for every cluster");
+    expect((await fixture.evenkeel("list", "--damage-seen")).out).toBe("orders\tpostgresql\t3");
+    // Neither the confirmation nor a later write brings the permission back.
+    for (const words of [[], ["rejoin=on"], []]) {
+      const later = await fixture.evenkeel("automatic", "orders", ...words);
+      expect([later.out.includes("fail-over\toff"), later.err]).toEqual([true, ""]);
+    }
+  });
+
+  it.each(["inventory", "maintenance", "hosts", "mutes", "reported", "certificates"])(
+    "of %s.json nothing starts automatically, also after a restart, until an operator confirms",
+    async (name) => {
+      const fixture = openFixture(2);
+      fixture.write(`${name}.json`, "not JSON");
+      await fixture.evenkeel("list");
+      const { ask } = fixture.openCore();
+      expect(isAutomaticOff()).toBe(true);
+      const [{ damageId }] = await ask("damage:read");
+      await ask("damage:acknowledge", { damageId });
+      expect(isAutomaticOff()).toBe(false);
+    },
+  );
+
+  it("a running process stops too, and goes on when the command line confirms", async () => {
+    const fixture = openFixture(2);
+    fixture.openCore();
+    expect(isAutomaticOff()).toBe(false);
+    const { isOff } = vi.mocked(createByItself).mock.lastCall![0];
+    fixture.write("maintenance.json", "[");
+    expect(isOff()).toBe(true);
+    await fixture.evenkeel("list", "--damage-seen");
+    expect(isOff()).toBe(false);
+  });
+
+  it("of the preferences both switches are off, even when the file is only missing", async () => {
+    const fixture = openFixture(2);
+    fixture.write("preferences.json.bak", fixture.read("preferences.json"));
+    rmSync(join(fixture.data, "preferences.json"));
+    const { ask } = fixture.openCore();
+    expect(await ask("preferences:read")).toMatchObject({ colours: "dark", readOnly: true, automaticOff: true });
+    expect(await ask("damage:read")).toMatchObject([{ sentence: { code: "store/settings-damaged.missing" } }]);
+  });
+});

@@ -1,0 +1,158 @@
+/**
+ * Records the fixture of a released format: `tsx test/unit/upgrade/record-fixture.ts FORMAT CHECKOUT`.
+ * CHECKOUT is the built commit of that release. Its own core and command line write the data, against a real PostgreSQL cluster.
+ */
+import { execFileSync, fork } from "node:child_process";
+import { EventEmitter, once } from "node:events";
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { gzipSync } from "node:zlib";
+import type { Gives, Reply, RequestName, Takes } from "../../../contract/ipc/channels";
+import type { RunRecord } from "../../../contract/model/recovery";
+import type { ToShell } from "../../../main/core/ipc/link";
+import { startEmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
+import { listKeys } from "./json-keys";
+
+const format = Number(process.argv[2]);
+const checkout = process.argv[3];
+if (!Number.isInteger(format) || checkout === undefined) throw new Error("usage: record-fixture.ts FORMAT CHECKOUT");
+const build = resolve(checkout, "out/main");
+const preload = ["--require", join(import.meta.dirname, "released-process.cjs")];
+// A fixed path, because it becomes part of the inventory and the journal.
+const work = "/tmp/evenkeel-fixture";
+const data = join(work, "data");
+const sshConfigPath = join(work, "ssh_config");
+
+function startCore(watch: boolean) {
+  const child = fork(join(build, "core-process.cjs"), { execArgv: preload });
+  const events = new EventEmitter();
+  child.on("message", (message: ToShell) => {
+    if (message.kind === "reply") events.emit(`reply ${message.id}`, message.reply);
+    if (message.kind === "event") events.emit(message.name, message.payload);
+    if (message.kind === "failed") throw new Error(message.problem);
+  });
+  const parts = { userDataDirectory: data, version: "0.1.0", electron: "none", sshConfigPath };
+  child.send({ kind: "start", parts: { ...parts, interactive: false, watch, mayRecover: true } });
+  let lastId = 0;
+  async function ask<N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>> {
+    lastId += 1;
+    child.send({ kind: "request", id: lastId, name, argument });
+    const [reply] = (await once(events, `reply ${lastId}`)) as [Reply<N>];
+    if (!reply.ok) throw new Error(`${name}: ${JSON.stringify(reply.sentence)}`);
+    return reply.value;
+  }
+  async function recover(wish: Takes<"recovery:plan">, reason: string, until: (run: RunRecord) => boolean) {
+    const answer = await ask("recovery:plan", wish);
+    if (answer.state === "refused") throw new Error(JSON.stringify(answer.objections));
+    const { planId, fingerprint, confirmation } = answer.plan;
+    const reached = new Promise<RunRecord>((done) =>
+      events.on("run:changed", (run: RunRecord) => until(run) && done(run)),
+    );
+    const typed = confirmation.kind === "type" ? confirmation.text : "";
+    await ask("recovery:approve", { planId, fingerprint, typed, reason });
+    return reached;
+  }
+  async function end(how: "close" | "kill") {
+    if (how === "kill") child.kill("SIGKILL");
+    else child.send({ kind: "close" });
+    await once(child, "exit");
+  }
+  return { ask, recover, end };
+}
+
+function evenkeel(...argv: readonly string[]): string {
+  const line = [...preload, join(build, "cli.cjs"), ...argv, "--data", data, "--ssh-config", sshConfigPath];
+  return execFileSync(process.execPath, line, { cwd: work, encoding: "utf8" });
+}
+
+rmSync(work, { recursive: true, force: true });
+mkdirSync(work, { mode: 0o755 });
+const lab = await startEmbeddedCluster({ directory: join(work, "hosts"), binaries: "debian" });
+try {
+  cpSync(lab.sshConfigPath, sshConfigPath);
+  writeFileSync(join(work, "hosts.csv"), "name,address,user,port,groups\ndb01,192.0.2.11,ops,22,db\n");
+  evenkeel("import", "hosts.csv", "--accept");
+  let core = startCore(true);
+  const { clusters } = await core.ask("discovery:start", { discoveryId: "one", login: { host: "keel-1" } });
+  const { clusterId } = await core.ask("discovery:keep", { name: "orders", cluster: clusters[0]! });
+  await core.ask("preferences:write", { language: "en", colours: "dark", readOnly: false, cycleSeconds: 5 });
+  await core.ask("logins:change", { clusterId, nodes: ["keel-3"], change: { transport: "built-in" } });
+  if (format >= 2) {
+    await core.ask("cluster:set-environment", { clusterId, environment: "staging" });
+    await core.ask("cluster:mute", { clusterId, untilMs: Date.now() + 3_600_000, reason: "failover drill" });
+    await core.ask("automatic:allow", { clusterId, kind: "start", mode: "dry-run" });
+    await core.ask("settings:change", { clusterId, members: ["keel-3"], change: { serverName: "keel-3.example" } });
+  }
+  await pause(6_000);
+  await lab.killPrimary();
+  for (let poll = 0; poll < 3; poll += 1) await pause(1_500).then(() => core.ask("cluster:refresh", { clusterId }));
+  const failover = await core.recover(
+    { clusterId, action: "postgresql/failover", target: "keel-2" },
+    "primary lost",
+    (run) => run.endedAt !== null,
+  );
+  if (failover.state !== "done") throw new Error(`the failover ended as ${JSON.stringify(failover.verdict)}`);
+  await core.ask("recovery:acknowledge", { runId: failover.runId, note: "checked" });
+  await pause(6_000);
+  if (format >= 2) await core.ask("maintenance:begin", { node: "keel-3", forMs: 3_600_000, reason: "kernel update" });
+  await core.end("close");
+
+  // The run in doubt: the core dies after it has sent a step, and the hosts are gone when it starts again.
+  core = startCore(false);
+  await core.ask("cluster:refresh", { clusterId });
+  await core.recover({ clusterId, action: "postgresql/rejoin-as-standby", target: "keel-1" }, "bring it back", (run) =>
+    run.steps.some(({ state, step }) => state === "sent" && step.changes),
+  );
+  await core.end("kill");
+} finally {
+  await lab.stop();
+}
+writeFileSync(sshConfigPath, "Host *\n  HostName 127.0.0.1\n  Port 9\n  IdentityAgent none\n");
+const core = startCore(false);
+const [{ clusterId } = { clusterId: "" }] = await core.ask("fleet:read", undefined);
+const runs = await core.ask("recovery:runs", { clusterId });
+await core.end("close");
+if (runs.at(-1)?.state !== "in-doubt") throw new Error(`the second run is ${runs.at(-1)?.state}`);
+
+evenkeel("report", "orders", "--format", "json", "--out", "report.json");
+const report = JSON.parse(readFileSync(join(work, "report.json"), "utf8"));
+const csvHeaders = Object.fromEntries(
+  (format >= 2 ? ["csv", "figures.csv"] : []).map((kind) => {
+    evenkeel("report", "orders", "--format", kind, "--out", "report.csv");
+    return [kind, readFileSync(join(work, "report.csv"), "utf8").split("\r\n")[0]];
+  }),
+);
+const usage = evenkeel("--help");
+const released = {
+  commit: execFileSync("git", ["rev-parse", "--short=8", "HEAD"], { cwd: checkout, encoding: "utf8" }).trim(),
+  recordedAt: Date.now(),
+  commands: [...usage.matchAll(/^ {2}([a-z][a-z-]+)\b/gm)].map(([, name]) => name),
+  flags: [...new Set(usage.match(/--[a-z][a-z-]+/g))].sort(),
+  journalHead: report.report.journalHead,
+  runs: runs.map(({ action, target, state, steps }) => ({
+    action,
+    target,
+    state,
+    steps: steps.map((one) => one.state),
+  })),
+  csvHeaders,
+  reportKeys: listKeys(report),
+};
+
+const fixture = join(import.meta.dirname, "../../fixtures", `format-${format}`);
+rmSync(join(fixture, "data"), { recursive: true, force: true });
+mkdirSync(join(fixture, "data"), { recursive: true });
+for (const name of readdirSync(data))
+  writeFileSync(join(fixture, "data", `${name}.gz`), gzipSync(readFileSync(join(data, name)), { level: 9 }));
+writeFileSync(join(fixture, "released.json"), `${JSON.stringify(released, null, 2)}\n`);
+
+// Message codes with their parameter names, one a line.
+const reader = startCore(false);
+const catalogue = await reader.ask("catalogue:read", { language: "en" });
+await reader.end("close");
+const codes = Object.entries(catalogue).map(([code, text]) =>
+  [code, ...new Set([...text.matchAll(/\{\{\s*(\w+)/g)].map(([, name]) => name))].join(" "),
+);
+writeFileSync(join(fixture, "message-codes.txt.gz"), gzipSync(`${codes.sort().join("\n")}\n`, { level: 9 }));
+rmSync(work, { recursive: true, force: true });

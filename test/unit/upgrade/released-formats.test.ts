@@ -1,0 +1,209 @@
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { inflateRawSync } from "node:zlib";
+import { DatabaseSync } from "@photostructure/sqlite";
+import { describe, expect, it } from "vitest";
+import { unfilled } from "../../../contract/i18n/format-message";
+import { catalogues } from "../../../main/core/catalogue";
+import { currentFormat } from "../../../main/files/format-version";
+import { openFixture, readReleased, readReleasedCodes, releasedFormats } from "./fixture";
+import { listKeys } from "./json-keys";
+
+function listMessages(value) {
+  if (typeof value !== "object" || value === null) return [];
+  return typeof value.code === "string" && "facts" in value ? [value] : Object.values(value).flatMap(listMessages);
+}
+
+function readRows(path: string) {
+  const database = new DatabaseSync(path);
+  const tables = database.prepare("SELECT name FROM sqlite_master WHERE type = 'table'").all();
+  const rows = tables.flatMap(({ name }) => database.prepare(`SELECT * FROM "${name}"`).all());
+  database.close();
+  return rows;
+}
+
+describe.each(releasedFormats)("data written by format %i", (format) => {
+  const released = readReleased(format);
+  const exportReport = async (fixture, ...flags: string[]) => {
+    const path = join(fixture.work, "report");
+    const { code, err } = await fixture.evenkeel("report", "orders", "--out", path, ...flags);
+    expect([code, err]).toEqual([0, ""]);
+    return readFileSync(path, "utf8");
+  };
+
+  it("opens whole: cluster, logins, hosts, preferences, runs and history", async () => {
+    const fixture = openFixture(format);
+    const [stored] = fixture.readJson("inventory.json");
+    const { clusterId } = stored;
+    const { ask } = fixture.openCore();
+    expect(await ask("damage:read")).toEqual([]);
+    expect(await ask("recovery:journal")).toMatchObject({ barred: null, problem: null });
+    expect(await ask("logins:read", { clusterId })).toEqual(stored.nodes);
+    expect(await ask("preferences:read")).toMatchObject({ colours: "dark", readOnly: false });
+    expect(await ask("hosts:list")).toContainEqual(expect.objectContaining({ alias: "db01", user: "ops" }));
+
+    const runs = await ask("recovery:runs", { clusterId });
+    expect(runs.map(({ state }) => state)).toEqual(["done", "in-doubt"]);
+    expect(runs.map((run) => ({ ...run, steps: run.steps.map(({ state }) => state) }))).toMatchObject(released.runs);
+    expect(await ask("fleet:read")).toMatchObject([{ name: "orders", memberCount: 3, openRunId: runs[1].runId }]);
+    const incomplete = listMessages(runs).filter(
+      (one) => !(one.code in catalogues.en) || unfilled(catalogues.en, one).length > 0,
+    );
+    expect(incomplete).toEqual([]);
+
+    const series = readRows(join(fixture.data, "history.sqlite")).flatMap(({ name }) => name ?? []);
+    const history = await ask("history:read", {
+      clusterId,
+      series: series.slice(0, 5),
+      fromMs: stored.addedAt - 60_000,
+    });
+    expect(history.problem).toBeNull();
+    expect(history.series.map(({ points }) => points.length > 0)).toEqual([true, true, true, true, true]);
+    expect(existsSync(join(fixture.data, "damaged"))).toBe(false);
+  });
+
+  it("keeps the run in doubt open while its hosts are unreachable, and appends to the same chain", async () => {
+    const fixture = openFixture(format);
+    const before = fixture.read("journal.log");
+    const { ask } = fixture.openCore();
+    const [{ openRunId: runId }] = await ask("fleet:read");
+    expect(await ask("recovery:acknowledge", { runId, note: "seen" })).toMatchObject({ state: "in-doubt" });
+    expect(fixture.read("journal.log").startsWith(before)).toBe(true);
+    expect(fixture.readLog("journal.log").at(-1).format).toBe(currentFormat);
+    const verified = await fixture.evenkeel(
+      "verify-audit",
+      join(fixture.data, "journal.log"),
+      "--head",
+      released.journalHead,
+    );
+    expect(verified.code).toBe(0);
+  });
+
+  it.each([[[]], [["--schema", String(format)]]])("has every key of its JSON report, with flags %j", async (flags) => {
+    const whole = JSON.parse(await exportReport(openFixture(format), "--format", "json", ...flags));
+    const keys = new Set(listKeys(whole));
+    expect(released.reportKeys.filter((key) => !keys.has(key))).toEqual([]);
+    expect(whole.report.schema).toBe(`evenkeel-report/${flags[1] ?? 2}`);
+    expect(whole.sha256).toBe(createHash("sha256").update(JSON.stringify(whole.report)).digest("hex"));
+    expect(whole.report).toMatchObject({ journalHead: released.journalHead, journalProblem: null });
+    const { step } = whole.report.runs[0].steps[0];
+    expect(step.achieved.length).toBeGreaterThan(0);
+    expect([step.preconditions, step.postconditions]).toEqual(
+      flags[1] === "1" ? [undefined, undefined] : [step.stillSafe, step.achieved],
+    );
+  });
+
+  it("describes its runs in words", async () => {
+    const html = await exportReport(openFixture(format));
+    expect(html).toContain("primary lost");
+    expect(html).not.toMatch(/[a-z]\/[\w.-]+ \{(&#34;|&quot;|"|\})/);
+  });
+
+  it("still has its commands and flags", async () => {
+    const fixture = openFixture(format);
+    const help: string[] = [];
+    for (const command of released.commands) {
+      const { code, out } = await fixture.evenkeel(command, "--help");
+      expect([command, code]).toEqual([command, 0]);
+      help.push(out);
+    }
+    const flags = new Set(help.join("\n").match(/--[a-z][a-z-]+/g));
+    expect(released.flags.filter((flag) => !flags.has(flag))).toEqual([]);
+  });
+
+  it("gives the released exit codes and first lines", async () => {
+    const fixture = openFixture(format);
+    const hosts = join(fixture.work, "hosts.list");
+    writeFileSync(hosts, "name,address,user,port\nweb01,192.0.2.21,ops,22\n");
+    writeFileSync(
+      join(fixture.work, "edited.log"),
+      fixture.read("journal.log").replace("primary lost", "primary LOST"),
+    );
+    const expected: [string, number, RegExp][] = [
+      ["list --damage-seen", 0, /^orders\tpostgresql\t3$/],
+      ["check orders", 3, /^EVENKEEL UNKNOWN - orders: /],
+      ["may-stop keel-2", 3, /^EVENKEEL UNKNOWN - keel-2: /],
+      ["login orders", 0, /^keel-1\tkeel-1\t-\t-\tauto\n.*\nkeel-3\tkeel-3\t-\t-\tbuiltin$/],
+      ["login orders keel-2 --user ops --port 2222 --transport system", 3, /^EVENKEEL UNKNOWN - .*orders/],
+      ["settings orders keel-3", 0, /^keel-3\t\w+\t/],
+      ["automatic orders rejoin=on fail-over=dry-run", 0, /^fence\toff\n.*\nrejoin\ton\nfail-over\tdry-run/],
+      ["maintenance keel-2 --for 2h --reason disks", 0, /^keel-2 .*disks/m],
+      ["maintenance keel-2 --end", 0, /^(?![^]*keel-2)/],
+      ["certificates orders --accept-certificate 00 --reason renewed", 3, /^EVENKEEL UNKNOWN - .*\b00\b/],
+      [`import ${hosts} --as csv`, 1, /^\+ web01: ops@192\.0\.2\.21:22/],
+      [`verify-audit ${fixture.work}/edited.log`, 2, /edited\.log is damaged at line 1\./],
+      [
+        "add keel-9 --name n --accept-host-key SHA256:x --transport builtin --service-user u",
+        3,
+        /^EVENKEEL UNKNOWN - /,
+      ],
+      ["watch", 0, /^Watching 1 cluster\./],
+      ["--version", 0, /^1\.2\.3$/],
+      ["no-such-command", 3, /^EVENKEEL UNKNOWN - Invalid command line\./],
+    ];
+    for (const [line, code, output] of expected) {
+      const result = await fixture.evenkeel(...line.split(" "));
+      expect({ line, ...result }).toMatchObject({ code, out: expect.stringMatching(output) });
+    }
+  });
+
+  it("holds no key, password or path of the machine that recorded it", () => {
+    const fixture = openFixture(format);
+    const text = readdirSync(fixture.data)
+      .flatMap((name) =>
+        name.endsWith(".sqlite")
+          ? readRows(join(fixture.data, name))
+              .flatMap((row) => Object.values(row))
+              .map((cell) => (cell instanceof Uint8Array ? Buffer.from(cell) : String(cell)))
+              .map((cell) => (name === "known.sqlite" && typeof cell !== "string" ? inflateRawSync(cell) : cell))
+          : fixture.read(name),
+      )
+      .join("\n");
+    expect(text).toContain("keel-2");
+    expect(text.match(/PRIVATE KEY|password=[^*\s]|(?<![\w-])\/(?:home|root|srv|work|Users)\/\S*/g)).toBeNull();
+  });
+
+  it("has words for every message code it could have stored, in both languages", () => {
+    const codes = readReleasedCodes(format).map(([code]) => code);
+    expect(codes.length).toBeGreaterThan(2_000);
+    // Move a code that is no longer raised to main/store/retired-messages.*.json.
+    expect(codes.filter((code) => !(code in catalogues.en && code in catalogues["zh-CN"]))).toEqual([]);
+  });
+
+  it("can fill every step title and condition from the parameters it stored", () => {
+    const journalled = readReleasedCodes(format).filter(([code]) => /\/(?:step|holds|no-undo)\./.test(code));
+    const lacking = journalled.flatMap(([code, parameters]) => {
+      const facts = Object.fromEntries(parameters.map((name) => [name, 1]));
+      return unfilled(catalogues.en, { code, facts }).map((name) => `${code} needs {{${name}}}`);
+    });
+    // A message that needs a new parameter needs a new code.
+    expect(lacking).toEqual([]);
+  });
+});
+
+describe("what only format 2 stored", () => {
+  it("opens: environment, mute, permissions, maintenance, incident and past assessments", async () => {
+    const fixture = openFixture(2);
+    const [{ clusterId, addedAt }] = fixture.readJson("inventory.json");
+    const { ask } = fixture.openCore();
+    expect(await ask("fleet:read")).toMatchObject([{ environment: "staging", mute: { reason: "failover drill" } }]);
+    const automatic = await ask("automatic:read", { clusterId });
+    expect(automatic.allowed).toEqual({ start: "dry-run" });
+    expect(automatic.records).toHaveLength(fixture.readLog("by-itself.log").length);
+    expect(await ask("maintenance:list")).toMatchObject([{ node: "keel-3", reason: "kernel update" }]);
+    const past = await ask("past:read", { clusterId, fromMs: addedAt, untilMs: Date.now() });
+    expect(past.problem).toBeNull();
+    expect(past.episodes.map(({ told }) => told.finding?.code)).toContain("postgresql/NoPrimary");
+    const then = await ask("cluster:then", { clusterId, atMs: Number(addedAt) + 5_000 });
+    expect(then).toMatchObject({ problem: null, assessment: { name: "orders" } });
+  });
+
+  it.each(["csv", "figures.csv"])("keeps the columns of the %s report first and in order", async (kind) => {
+    const fixture = openFixture(2);
+    const path = join(fixture.work, "report");
+    expect((await fixture.evenkeel("report", "orders", "--format", kind, "--out", path)).code).toBe(0);
+    const header = readReleased(2).csvHeaders[kind];
+    expect(readFileSync(path, "utf8").slice(0, header.length)).toBe(header);
+  });
+});

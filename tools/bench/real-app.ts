@@ -1,0 +1,37 @@
+import { readFileSync } from "node:fs";
+import type { CDPSession, ElectronApplication, Page } from "@playwright/test";
+import type { Gives, Reply, RequestName, Takes } from "../../contract/ipc/channels";
+
+/** Asks the core as the window does. */
+export async function ask<N extends RequestName>(page: Page, name: N, argument: Takes<N>): Promise<Gives<N>> {
+  const reply = await page.evaluate<Reply<N>>(`evenkeel.request["${name}"](${JSON.stringify(argument)})`);
+  if (!reply.ok) throw new Error(`${name}: ${JSON.stringify(reply.sentence)}`);
+  return reply.value;
+}
+
+export async function corePid(app: ElectronApplication): Promise<number> {
+  const processes = await app.evaluate((electron) => electron.app.getAppMetrics());
+  const core = processes.find(({ name }) => name === "Evenkeel core");
+  if (core === undefined) throw new Error("the app has no core");
+  return core.pid;
+}
+
+const tickMs = 10;
+
+/** As the kernel counts it, of all threads; `mostMB` is the most it ever had resident. Throws once the process has ended. */
+export function usedBy(pid: number): { readonly cpuMs: number; readonly nowMB: number; readonly mostMB: number } {
+  const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+  const [user, system] = stat
+    .slice(stat.lastIndexOf(")") + 2)
+    .split(" ")
+    .slice(11, 13);
+  const status = readFileSync(`/proc/${pid}/status`, "utf8");
+  const size = (name: string): number =>
+    Math.round((Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1]) * 1024) / 1e6);
+  return { cpuMs: (Number(user) + Number(system)) * tickMs, nowMB: size("VmRSS"), mostMB: size("VmHWM") };
+}
+
+export async function metric(cost: CDPSession, wanted: string): Promise<number> {
+  const { metrics } = await cost.send("Performance.getMetrics");
+  return metrics.find(({ name }) => name === wanted)?.value ?? Number.NaN;
+}

@@ -1,0 +1,83 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { once } from "node:events";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Cluster } from "../../contract/model/inventory";
+import { launchApp, type Launched } from "../../test/app/launch";
+import { freePort } from "../lab/free-port";
+import { provideDisplay } from "../setup/display";
+import { usedBy } from "./real-app";
+import { scrolled } from "./scrolled";
+
+const clusterCount = 50;
+const hostsEach = 20;
+
+/**
+ * From the start of the built app until it shows what it knew of 1,000 hosts, and how that page scrolls. A first start finds all hosts refusing,
+ * and keeps that; from then on they take the connection and are silent, so that all that is shown is what was kept.
+ */
+export async function benchStart(times: number): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), "evenkeel-start-"));
+  const config = join(directory, "ssh_config");
+  const port = await freePort(["127.0.0.1"]);
+  writeFileSync(
+    config,
+    `Host *\n  HostName 127.0.0.1\n  Port ${port}\n  UserKnownHostsFile ${join(directory, "known_hosts")}\n`,
+  );
+  writeFileSync(
+    join(directory, "inventory.json"),
+    JSON.stringify(Array.from({ length: clusterCount }, (_, at) => clusterAt(at))),
+  );
+  const silent = createServer({ pauseOnConnect: true }, (socket) => socket.unref());
+  const endDisplay = await provideDisplay();
+  try {
+    await inApp(directory, config, async ({ page }) => {
+      await page.getByText(`Need a look (${clusterCount})`).waitFor({ timeout: 600_000 });
+      console.log(`\n${clusterCount} clusters with ${clusterCount * hostsEach} hosts: ${await scrolled(page)}`);
+    });
+    await once(silent.listen(port, "127.0.0.1"), "listening");
+    for (let time = 0; time < times; time += 1) await inApp(directory, config, tellPainted);
+  } finally {
+    silent.close();
+    endDisplay?.();
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+async function inApp(directory: string, config: string, use: (launched: Launched) => Promise<void>): Promise<void> {
+  const launched = await launchApp(directory, config);
+  launched.page.setDefaultTimeout(180_000);
+  try {
+    await use(launched);
+  } finally {
+    await launched.app.close();
+  }
+}
+
+async function tellPainted({ app, page }: Launched): Promise<void> {
+  // Asked at every frame.
+  const shown = await page.waitForFunction(
+    () => document.querySelector("main")?.textContent.includes("Last read") === true && Date.now(),
+  );
+  const { startedAt, pids } = await app.evaluate((electron) => ({
+    startedAt: Date.now() - process.uptime() * 1_000,
+    pids: electron.app.getAppMetrics().map(({ pid }) => pid),
+  }));
+  const cpuMs = pids.reduce((sum, pid) => sum + usedBy(pid).cpuMs, 0);
+  console.log(
+    `  shown ${Math.round(Number(await shown.jsonValue()) - startedAt)} ms after the start, ${cpuMs} ms of processor in all its processes`,
+  );
+}
+
+function clusterAt(at: number): Cluster {
+  const names = Array.from({ length: hostsEach }, (_, index) => `cache-${at}-${index}`);
+  return {
+    clusterId: `cache-${at}`,
+    name: `cache-${at}`,
+    engine: "redis-cluster",
+    nodes: names.map((node) => ({ node, login: { host: node } })),
+    members: names.map((node) => ({ member: node, node, settings: { port: 6379 } })),
+    addedAt: 0,
+  };
+}

@@ -1,0 +1,87 @@
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { userInfo } from "node:os";
+import { join } from "node:path";
+import type { Cluster } from "../../contract/model/inventory";
+import { freePort } from "../lab/free-port";
+import { startRedis, type RedisProcess } from "../lab/redis-process";
+import { startSshd, type Sshd } from "../lab/sshd";
+
+export const membersEach = 6;
+const firstRedisPort = 7_101;
+
+/** Without it each host would look for its server among the processes of all hosts. */
+const pidFileOf = (directory: string, at: number): string => join(directory, `redis-${at}.pid`);
+
+export async function startRedisCluster(directory: string): Promise<readonly RedisProcess[]> {
+  const servers: RedisProcess[] = [];
+  for (let at = 0; at < membersEach; at += 1) {
+    const words = ["--bind", "0.0.0.0", "--protected-mode", "no", "--cluster-enabled", "yes", "--maxclients", "10000"];
+    const own = [
+      "--cluster-announce-ip",
+      `127.1.0.${at + 1}`,
+      "--appendonly",
+      "yes",
+      "--pidfile",
+      pidFileOf(directory, at),
+    ];
+    servers.push(await startRedis(join(directory, `redis-${at}`), firstRedisPort + at, [...words, ...own]));
+  }
+  const addresses = servers.map(({ port }, at) => `127.1.0.${at + 1}:${port}`);
+  execFileSync("redis-cli", ["--cluster", "create", ...addresses, "--cluster-replicas", "1", "--cluster-yes"]);
+  // A host whose server is late counts its sockets. Here those are the eight thousand of all hosts, and counting them makes the others late too.
+  for (const at of servers.keys())
+    execFileSync("mount", [
+      "-t",
+      "tmpfs",
+      "none",
+      `/proc/${readFileSync(pidFileOf(directory, at), "utf8").trim()}/net`,
+    ]);
+  return servers;
+}
+
+export async function startServer(directory: string): Promise<Sshd> {
+  execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", join(directory, "key")]);
+  return startSshd({
+    directory: join(directory, "sshd"),
+    address: "0.0.0.0",
+    port: await freePort(["0.0.0.0"]),
+    authorizedKeys: [readFileSync(join(directory, "key.pub"), "utf8").trim()],
+    config: ["MaxStartups 1000:30:2000", "PerSourceMaxStartups none", "LogLevel ERROR", `SetEnv HOME=${directory}`],
+  });
+}
+
+const nodeOf = (at: number): string => `watched-${at + 1}`;
+export const addressOf = (at: number): string => `127.9.${Math.floor(at / 250)}.${(at % 250) + 1}`;
+
+export function clusterAt(directory: string, at: number): Cluster {
+  const members = Array.from({ length: membersEach }, (_, index) => ({
+    member: `r${index + 1}`,
+    node: nodeOf(at * membersEach + index),
+    settings: { port: firstRedisPort + index, pidFile: pidFileOf(directory, index) },
+  }));
+  const nodes = members.map(({ node }) => ({ node, login: { host: node } }));
+  return {
+    clusterId: `watched-${at + 1}`,
+    name: `cache-${at + 1}`,
+    engine: "redis-cluster",
+    nodes,
+    members,
+    addedAt: 0,
+  };
+}
+
+export function writeConfig(directory: string, sshd: Sshd, clusterCount: number): string {
+  const path = join(directory, "ssh_config");
+  const knownHosts = join(directory, "known_hosts");
+  writeFileSync(knownHosts, sshd.hostKeys.map((key) => `* ${key}\n`).join(""));
+  const entries = Array.from(
+    { length: clusterCount * membersEach },
+    (_, at) => `Host ${nodeOf(at)}\n  HostName ${addressOf(at)}\n`,
+  );
+  writeFileSync(
+    path,
+    `${entries.join("")}Host *\n  Port ${sshd.port}\n  User ${userInfo().username}\n  IdentityFile ${join(directory, "key")}\n  IdentitiesOnly yes\n  UserKnownHostsFile ${knownHosts}\n`,
+  );
+  return path;
+}

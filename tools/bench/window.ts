@@ -1,0 +1,150 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import type { CDPSession, Page } from "@playwright/test";
+import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
+import type { NamedFigure } from "../../contract/model/health";
+import { summaryOf } from "../../main/core/summary";
+import { nowMs } from "../gallery/moment";
+import { frameAt, inGallery } from "../gallery/open-gallery";
+import { fleetAround } from "../gallery/recorded-core";
+import { assessmentOfCase, clusterOfCase } from "../gallery/recorded-fleet";
+import { median } from "./measure";
+import { metric } from "./real-app";
+
+const shown = "redis-cluster/healthy";
+const other = "postgresql/healthy";
+const servers = 20;
+
+/** What the real view costs in a window of its own: by its main thread's processor time, so that other work on the machine does not count. */
+export async function benchWindow(times: number): Promise<void> {
+  const { start, whole } = codeKiB();
+  console.log(
+    `\nThe window: ${start} KiB of code at its start, gzip (${whole} KiB with all that is loaded when needed)`,
+  );
+  await inGallery(async (page, address) => {
+    // What is measured is processor time; how long it takes is the machine's matter.
+    page.setDefaultTimeout(180_000);
+    const cost = await page.context().newCDPSession(page);
+    await cost.send("Performance.enable", { timeDomain: "threadTicks" });
+    const clusterIds = fleetAround(shown, true);
+    const wish = { language: "en", colours: "light", clusterIds, run: null };
+
+    // Judged before, once each: that is the core's work, not the window's.
+    for (const one of clusterIds) assessmentOfCase(one, nowMs());
+    const beganAt = performance.now();
+    await page.goto(frameAt(address, wish, { kind: "fleet" }));
+    await page.getByRole("table", { name: "Clusters" }).getByRole("row").nth(3).waitFor();
+    const tookMs = Math.round(performance.now() - beganAt);
+    // Only then the frame has gone to its place, and goes nowhere by itself any more.
+    await page.locator("[data-drawn]").waitFor({ state: "attached" });
+    const hosts = clusterIds.reduce((sum, one) => sum + clusterOfCase(one).nodes.length, 0);
+    console.log(`  fleet of ${clusterIds.length} clusters with ${hosts} hosts: first rows after ${tookMs} ms`);
+
+    // Not by the mouse: rows far below get their height when they come in sight, and move away under it.
+    await page
+      .getByRole("row")
+      .getByRole("button", { name: clusterOfCase(shown).name, exact: true })
+      .press("Enter");
+    await page.getByRole("tab", { name: "Servers", exact: true }).waitFor();
+    console.log(`  one of them open, processor time of the window, medians:`);
+    for (const [what, clusterId] of [
+      ["nothing is told", null],
+      ["another cluster was read", other],
+      [`the open one was read, ${servers} servers`, shown],
+    ] as const) {
+      const spentMs = await readings(page, cost, clusterId, times);
+      console.log(`    ${what}: ${median(spentMs).toFixed(1)} ms`);
+    }
+    const before = await leftBehind(page, cost);
+    for (let turn = 0; turn < times * 2; turn += 1)
+      for (const name of ["Balance", "Consistency", "Metrics", "Servers", "Logs", "Recoveries", "Health"])
+        await page.getByRole("tab", { name }).click();
+    const after = await leftBehind(page, cost);
+    console.log(
+      `  pages opened and closed ${times * 10} times: nodes ${before.nodes} before, ${after.nodes} after; listeners ${before.listeners}, ${after.listeners}`,
+    );
+  });
+}
+
+/** Of the code that `index.html` asks for, and of all of it. */
+function codeKiB(): { readonly start: number; readonly whole: number } {
+  const directory = "out/renderer";
+  const page = readFileSync(join(directory, "index.html"), "utf8");
+  const assets = readdirSync(join(directory, "assets")).filter((name) => name.endsWith(".js"));
+  const sizeOf = (names: readonly string[]): number =>
+    Math.round(
+      names.reduce((sum, name) => sum + gzipSync(readFileSync(join(directory, "assets", name))).length, 0) / 1024,
+    );
+  return { start: sizeOf(assets.filter((name) => page.includes(name))), whole: sizeOf(assets) };
+}
+
+/** Tells the view of one reading after another, with every figure changed, and waits until each is drawn. */
+async function readings(
+  page: Page,
+  cost: CDPSession,
+  clusterId: string | null,
+  times: number,
+): Promise<readonly number[]> {
+  const spentMs: number[] = [];
+  for (let turn = 0; turn < times; turn += 1) {
+    const assessment = clusterId === null ? null : changed(clusterId, turn);
+    const row = clusterId === null ? null : summaryOf(clusterOfCase(clusterId), assessment, null);
+    await page.evaluate(
+      ([assessed, told]) => {
+        if (assessed !== null) Object.assign((window as unknown as Telling).given, { "cluster:read": assessed });
+        Object.assign(window, { told });
+      },
+      [assessment, row] as const,
+    );
+    const before = await metric(cost, "TaskDuration");
+    await page.evaluate(async () => {
+      const { tell, told } = window as unknown as Telling;
+      if (told !== null) tell("cluster:changed", told);
+      await new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)));
+    });
+    spentMs.push(((await metric(cost, "TaskDuration")) - before) * 1000);
+  }
+  // The first few are drawn by code that is not compiled yet.
+  return spentMs.slice(Math.floor(times / 4));
+}
+
+/** What the gallery's frame and this leave in the window. */
+interface Telling {
+  readonly tell: (name: string, told: unknown) => void;
+  readonly told: ClusterSummary | null;
+  readonly given: Record<string, unknown>;
+}
+
+/** The recorded cluster with more servers than it has, of which every figure is another one each time. */
+function changed(clusterId: string, turn: number): Assessment {
+  const assessment = assessmentOfCase(clusterId, nowMs());
+  const other = (figures: readonly NamedFigure[], at: number): NamedFigure[] =>
+    figures.map((named) =>
+      named.figure.state === "known" && typeof named.figure.value === "number"
+        ? { ...named, figure: { ...named.figure, value: named.figure.value * (1 + ((turn * 7 + at) % 10) / 100) } }
+        : named,
+    );
+  const many = <T>(rows: readonly T[], make: (row: T, at: number) => T): T[] =>
+    Array.from({ length: servers }, (_, at) => make(rows[at % rows.length] as T, at));
+  return {
+    ...assessment,
+    cycle: turn,
+    nodes: many(assessment.nodes, (one, at) => ({ ...one, node: `h${at}`, figures: other(one.figures, at) })),
+    members: many(assessment.members, (one, at) => ({
+      ...one,
+      member: `m${at}`,
+      node: `h${at}`,
+      figures: other(one.figures, at),
+    })),
+  };
+}
+
+async function leftBehind(
+  page: Page,
+  cost: CDPSession,
+): Promise<{ readonly nodes: number; readonly listeners: number }> {
+  await page.waitForLoadState("networkidle");
+  await cost.send("HeapProfiler.collectGarbage");
+  return { nodes: await metric(cost, "Nodes"), listeners: await metric(cost, "JSEventListeners") };
+}

@@ -1,0 +1,49 @@
+import type { Engine, MemberReadings } from "../../main/engine/engine";
+import { yarn } from "../../main/engine/yarn";
+import type { YarnProbes } from "../../main/engine/yarn/probes";
+import type { yarnSettings } from "../../main/engine/yarn/settings";
+import type { YarnSnapshot } from "../../main/engine/yarn/snapshot";
+import { replay } from "../record/case";
+import { assessMembers } from "../record/judged";
+import { measure, median } from "./measure";
+
+const nodeManagerCount = 2_000;
+
+type Opened = Engine<typeof yarnSettings, YarnProbes, YarnSnapshot>;
+type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
+
+/** What a large YARN costs to judge, with each of its NodeManagers watched. */
+export async function benchYarn(times: number): Promise<void> {
+  await yarn.open(async (opened) => {
+    const engine = opened as unknown as Opened;
+    const members = membersOf(replay(engine, "healthy"));
+    const judge = () => assessMembers(engine, "large", members);
+    if (judge().level !== "ok") throw new Error("a healthy cluster has nothing to say");
+    const { name, wallMs, cpuMs } = await measure("to judge it", times, () => Promise.resolve(judge()));
+    console.log(`\nYARN, ${nodeManagerCount} NodeManagers, medians of ${times}:`);
+    console.log(`  ${median(wallMs).toFixed(0)} ms, client CPU ${median(cpuMs ?? []).toFixed(0)} ms, ${name}`);
+  });
+}
+
+/** The recorded ResourceManagers, and copies of one NodeManager, which the active one lists. */
+function membersOf(recorded: Members): Members {
+  const hosts = Array.from({ length: nodeManagerCount }, (_, at) => `w${at}`);
+  const nodeManager = recorded.find(({ site }) => site.member === "y3:nodemanager");
+  if (nodeManager === undefined) throw new Error("the recording has a NodeManager");
+  const { site } = nodeManager;
+  return [
+    ...recorded.flatMap((one): Members => {
+      const answer = one.readings.resourceManager;
+      if (answer?.kind !== "value") return [];
+      const nodeManagers = answer.value.nodeManagers
+        .slice(0, 1)
+        .flatMap((listed) => hosts.map((host) => ({ ...listed, host, name: `${host}:8042`, containers: 2 })));
+      const resourceManager = { ...answer, value: { ...answer.value, nodeManagers } };
+      return [{ ...one, readings: { ...one.readings, resourceManager } }];
+    }),
+    ...hosts.map((node) => ({
+      ...nodeManager,
+      site: { node, member: `${node}:nodemanager`, settings: { ...site.settings, name: `${node}:8042` } },
+    })),
+  ];
+}

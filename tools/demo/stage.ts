@@ -1,0 +1,81 @@
+import type { Assessment } from "../../contract/model/assessment";
+import { controlOf } from "../../main/engine/shared/service-control";
+import type { Lab } from "../lab/start-lab";
+import { targetsOf, type Console } from "../lab/console";
+
+interface Scene {
+  readonly lab: Lab;
+  readonly desk: Console;
+  readonly leader: string;
+  /** One that could take over from it. */
+  readonly follower: string;
+  readonly kill: (member: string) => Promise<void>;
+}
+
+type Staging = (scene: Scene) => Promise<unknown>;
+
+const leaderKilled: Staging = ({ kill, leader }) => kill(leader);
+const followerKilled: Staging = ({ kill, follower }) => kill(follower);
+const failedOver: Staging = async ({ kill, leader, desk }) => {
+  await kill(leader);
+  await desk.recover("postgresql/failover", await firstTarget(desk, "postgresql/failover"));
+};
+
+/** What has to befall a healthy cluster before a recovery is offered. The others need nothing, or a fault of the person's own making. */
+const stagings: Readonly<Record<string, Staging>> = {
+  "postgresql/failover": leaderKilled,
+  "postgresql/start-primary": leaderKilled,
+  "postgresql/start-standby": followerKilled,
+  "postgresql/failover-on-attestation": ({ lab, leader }) => lab.faults.switchOff(leader),
+  "postgresql/rejoin-as-standby": failedOver,
+  "postgresql/rewind-to-primary": failedOver,
+  "postgresql/rebuild-from-primary": failedOver,
+  "patroni/resume": ({ desk }) => desk.recover("patroni/pause", "lab"),
+  "patroni/failover": async ({ desk, lab, kill, leader }) => {
+    await desk.recover("patroni/pause", "lab");
+    await kill(leader);
+    await lab.attempt(leader, "pkill -KILL -x postgres");
+  },
+  "redis-cluster/start-node": followerKilled,
+  "redis-cluster/forced-failover": async ({ lab, kill, leader, follower }) => {
+    await lab.run(follower, "redis-cli config set cluster-replica-no-failover yes");
+    await kill(leader);
+  },
+  "redis-replication/failover": leaderKilled,
+  "redis-replication/start-server": followerKilled,
+  "redis-sentinel/start-member": leaderKilled,
+  "redis-sentinel/failover-after-loss": async ({ lab, kill, leader }) => {
+    for (const { name } of lab.hosts.slice(0, 2)) await lab.faults.kill(name, "redis-sentinel");
+    await kill(leader);
+  },
+};
+
+/** Breaks the cluster as the recovery needs it, and yields whom that could act on; null where it is not offered. */
+export async function stage(lab: Lab, desk: Console, action: string): Promise<string | null> {
+  const staging = stagings[action];
+  if (staging === undefined) {
+    const settledAt = Date.now() + 30_000;
+    const seen = await desk.until((now) => targetsOf(now, action).length > 0 || Date.now() > settledAt);
+    return targetsOf(seen, action)[0] ?? null;
+  }
+  const { relieves: leader = "", target: follower = "" } =
+    handOverIn(await desk.until((now) => handOverIn(now) !== undefined)) ?? {};
+  const kill = async (member: string): Promise<void> => {
+    const found = desk.cluster().members.find((one) => one.member === member);
+    const control = controlOf(String(found?.settings["control"]));
+    if (found === undefined || control?.kind !== "systemd") throw new Error(`no unit keeps ${member}`);
+    await lab.faults.kill(found.node, control.unit.replace(/\.service$/, ""));
+  };
+  await staging({ lab, desk, leader, follower, kill });
+  return firstTarget(desk, action);
+}
+
+function handOverIn({ recoveries }: Assessment): Assessment["recoveries"][number]["targets"][number] | undefined {
+  return recoveries
+    .flatMap(({ objections, targets }) => (objections.length === 0 ? targets : []))
+    .find(({ relieves, objections }) => relieves !== undefined && objections.length === 0);
+}
+
+async function firstTarget(desk: Console, action: string): Promise<string> {
+  return targetsOf(await desk.until((now) => targetsOf(now, action).length > 0, 180_000), action)[0] ?? "";
+}

@@ -1,0 +1,104 @@
+import { parseArgs } from "node:util";
+import fc from "fast-check";
+import { automaticKinds } from "../../contract/model/automatic";
+import { median } from "../bench/measure";
+import { startLab } from "../lab/start-lab";
+import { openConsole, outcome as howItEnded } from "../lab/console";
+import { faults } from "./faults";
+import { playRound, type Outcome, type Round } from "./round";
+import { password, subjects, type Subject } from "./subjects";
+
+/**
+ * `npm run drill ENGINE [-- --rounds N] [-- --seed N] [-- --fault NAME]`: fault after fault on a real cluster of the lab, with automatic recovery on
+ * and a client that writes to every server. Ends with 1 where there were two leaders, a loss that no failover explains, or a cluster left broken.
+ * With `--by-hand` nothing is automatic, and the first button of the overview is pressed ten seconds after a finding appears.
+ */
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    rounds: { type: "string", default: "8" },
+    seed: { type: "string", default: "1" },
+    "by-hand": { type: "boolean", default: false },
+    fault: { type: "string", multiple: true },
+  },
+});
+const [engine = ""] = positionals;
+const names = values.fault ?? Object.keys(faults);
+const chosen = subjects[engine];
+if (chosen === undefined) throw new Error(`name one of: ${Object.keys(subjects).join(", ")}`);
+if (names.some((name) => !(name in faults))) throw new Error(`the faults are: ${Object.keys(faults).join(", ")}`);
+if (!/^[1-9]\d*$/.test(values.rounds) || !/^\d+$/.test(values.seed))
+  throw new Error("--rounds and --seed take a number");
+
+const waiting = roundsOf(Number(values.rounds), Number(values.seed));
+const played: (Round & Outcome)[] = [];
+let unplayed = 0;
+while (waiting.length > 0) await playOnNewLab(chosen);
+console.table(Object.fromEntries(names.map((name) => [name, summaryOf(played.filter(({ fault }) => fault === name))])));
+console.log(`${played.length} rounds played, ${unplayed} broken off`);
+const isBad = played.some((one) => one.hadTwoLeaders || one.lostOtherwise > 0 || one.left.length > 0);
+process.exitCode = isBad || unplayed > 0 ? 1 : 0;
+
+/** Every fault equally often, in an order of chance. Where starting is allowed it comes before a failover, so every other pass goes without. */
+function roundsOf(count: number, seed: number): Round[] {
+  const chances = fc.sample(fc.nat(100), { seed, numRuns: count, unbiased: true });
+  return fc
+    .sample(fc.shuffledSubarray(names, { minLength: names.length }), { seed, numRuns: count })
+    .flatMap((pass, at) => pass.map((fault) => ({ fault, mayStart: at % 2 === 1 })))
+    .slice(0, count)
+    .map(({ fault, mayStart }, at) => ({
+      fault,
+      allowed: values["by-hand"] ? [] : automaticKinds.filter((kind) => mayStart || kind !== "start"),
+      chance: (chances[at] ?? 0) / 100,
+    }));
+}
+
+/** Until a round leaves the cluster broken. Each has a desktop of its own: one would rightly refuse to act so often in a day. */
+async function playOnNewLab(subject: Subject): Promise<void> {
+  const lab = await startLab(engine);
+  try {
+    await subject.prepare(lab);
+    for (let round = waiting.shift(); round !== undefined; round = waiting.shift()) {
+      const desk = openConsole(lab.sshConfigPath, password, true);
+      try {
+        const { clusters, problems } = await desk.discover(subject.hosts[0]);
+        const found = clusters.find((one) => one.engine === (subject.engine ?? engine));
+        if (found?.nodes.length !== subject.hosts.length)
+          throw new Error(`not all hosts were found: ${JSON.stringify(problems)}`);
+        await desk.keep(found, "drill");
+        const outcome = await playRound(lab, subject, desk, round);
+        played.push({ ...round, ...outcome });
+        const runs = outcome.runs.map((run) => [
+          run.isAutomatic ? "by itself" : "by hand",
+          run.action,
+          run.target,
+          howItEnded(run),
+        ]);
+        console.log(JSON.stringify({ fault: round.fault, ...outcome, outageMs: Math.round(outcome.outageMs), runs }));
+        if (outcome.left.length > 0) return;
+        for (const host of subject.hosts) await lab.faults.revive(host, subject.unit);
+      } catch (error) {
+        unplayed += 1;
+        return console.log(`${round.fault} was broken off: ${String(error)}`);
+      } finally {
+        await desk.close();
+      }
+    }
+  } finally {
+    await lab.stop();
+  }
+}
+
+function summaryOf(rounds: readonly Outcome[]): Readonly<Record<string, number>> {
+  const sum = (of: (one: Outcome) => number | boolean): number =>
+    rounds.reduce((total, one) => total + Number(of(one)), 0);
+  return {
+    rounds: rounds.length,
+    "no writes, s": Math.round(median(rounds.map(({ outageMs }) => outageMs)) / 1000),
+    "two leaders": sum((one) => one.hadTwoLeaders),
+    "last writes lost": sum((one) => one.lostAtEnd),
+    "other losses": sum((one) => one.lostOtherwise),
+    "not foretold": sum((one) => one.wasForetold === false),
+    "left broken": sum((one) => one.left.length > 0),
+  };
+}

@@ -1,0 +1,80 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+const template = join(import.meta.dirname, "template");
+
+/** Writes the engine `name` into the checkout at `root` and enters it everywhere it must be known; gives the files it wrote. */
+export function writeEngine(root: string, name: string): readonly string[] {
+  if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name) || name === "example")
+    throw new Error(
+      `npm run new-engine NAME: a name has small letters, digits and dashes, as "nats", and not "${name}"`,
+    );
+  if (existsSync(join(root, "main/engine", name))) throw new Error(`there is an engine "${name}" already`);
+  const [first = "", ...rest] = name.split("-");
+  const variable = first + rest.map(capital).join("");
+  const addresses = freeAddresses(root);
+  // A host's name is part of its cable's, which the kernel allows fifteen letters.
+  const host = variable.toLowerCase().slice(0, 6);
+  const own = (text: string): string =>
+    text
+      .replaceAll(/example-(?=\d|\$\{number\})/g, host)
+      .replaceAll(/example(?=[A-Z])|(?<=import \{ |export const |recordCaseOf\()example\b/g, variable)
+      .replaceAll("Example", capital(variable))
+      .replaceAll("example", name)
+      .replaceAll("900 + number", `${addresses} + number`);
+
+  const written = new Map<string, string>();
+  for (const file of readdirSync(join(template, "engine"), { recursive: true, encoding: "utf8" }))
+    if (file.endsWith(".txt"))
+      written.set(`main/engine/${name}/${file.slice(0, -4)}`, own(read(template, "engine", file)));
+  written.set(`tools/lab/clusters/${name}.ts`, own(read(template, "test/recipe.ts.txt")));
+  written.set(`test/live/${name}.test.ts`, own(read(template, "test/live.test.ts.txt")));
+  written.set(`test/recordings/${name}/not-recorded.json`, own(read(template, "test/not-recorded.json.txt")));
+
+  const enter = (file: string, ...additions: readonly (readonly [before: RegExp, text: string])[]): void => {
+    let text = read(root, file);
+    for (const [before, added] of additions) {
+      if (!before.test(text)) throw new Error(`${file} has no place for an engine any more: ${before.source}`);
+      text = text.replace(before, (found) => `${found}${added}`);
+    }
+    written.set(file, text);
+  };
+  enter(
+    "main/engine/registry.ts",
+    [/import type \{ AnyEngine \} from "\.\/engine";\n/, `import { ${variable} } from "./${name}";\n`],
+    [/export const engines: readonly AnyEngine\[\] = \[/, `${variable}, `],
+  );
+  enter(
+    "main/core/message-codes.d.ts",
+    [/^/, `import type ${variable} from "../engine/${name}/messages.en.json";\n`],
+    [/type OfEngines = /, `typeof ${variable} & `],
+  );
+  enter("main/engine/shared/messages.ts", [/export type MemberEngine =(?:\n {2}\|)?/, ` "${name}" |`]);
+  enter(
+    "tools/lab/clusters/recipes.ts",
+    [/import type \{ ClusterRecipe \} from "\.\/cluster-recipe";\n/, `import { ${variable} } from "./${name}";\n`],
+    [/export const clusterRecipes: readonly ClusterRecipe\[\] = \[/, `${variable}, `],
+  );
+  for (const [file, text] of written) {
+    mkdirSync(dirname(join(root, file)), { recursive: true });
+    writeFileSync(join(root, file), text);
+  }
+  return [...written.keys()];
+}
+
+function read(...path: readonly string[]): string {
+  return readFileSync(join(...path), "utf8");
+}
+
+function capital(word: string): string {
+  return word.charAt(0).toUpperCase() + word.slice(1);
+}
+
+/** The last numbers of the hosts' addresses must differ over all clusters of the lab; each takes ten. */
+function freeAddresses(root: string): number {
+  const folder = join(root, "tools/lab/clusters");
+  const taken = readdirSync(folder).flatMap((file) =>
+    [...read(folder, file).matchAll(/lastNumber: (\d+)/g)].map((found) => Number(found[1])),
+  );
+  return 10 * (Math.floor(Math.max(...taken) / 10) + 1);
+}

@@ -1,0 +1,177 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { z } from "zod";
+import { reachabilitySchema } from "../../contract/model/health";
+import { memberSchema } from "../../contract/model/inventory";
+import { sentence, sentenceSchema } from "../../contract/i18n/message";
+import { addressesScript } from "../../main/engine/shared/host-addresses";
+import type { Engine, MemberReadings, SettingFields } from "../../main/engine/engine";
+import type { Evidence } from "../../contract/model/figure";
+import { evidenceId, type Probes, type Reading, type Readings } from "../../main/probe/probe";
+import { readingOf } from "../../main/probe/run-probes";
+import { siteOf } from "../../main/monitor/gather";
+import { caseExtension, casesRoot, readSections, writeSections } from "./case-file";
+
+/** One recorded poll of a cluster. The recorder writes it from a real cluster; nobody edits it by hand. */
+export const caseSchema = z.object({
+  engine: z.string(),
+  /** What was done to the cluster, in a sentence. */
+  what: z.string(),
+  /** The engine's own version string and where the recording was made. */
+  version: z.string(),
+  origin: z.string(),
+  recordedAt: z.string(),
+  members: z.array(
+    z.object({
+      member: memberSchema,
+      reachability: reachabilitySchema,
+      probes: z.record(
+        z.string(),
+        z.object({
+          takenAt: z.number(),
+          tookMs: z.number(),
+          /** Set if the probe got no response. The case then has no section for it. */
+          reason: sentenceSchema.optional(),
+        }),
+      ),
+    }),
+  ),
+});
+export type RecordedCase = z.infer<typeof caseSchema>;
+
+/** A poll with its raw responses, keyed by `<member> <probe>`. */
+export interface RecordedPoll {
+  readonly recorded: RecordedCase;
+  readonly responses: ReadonlyMap<string, string>;
+}
+
+/** The sections of the earlier poll, from which rates are computed, start with this. */
+const previousPrefix = "previous ";
+
+export function casesOf(engine: string): readonly string[] {
+  const directory = join(casesRoot, engine);
+  if (!existsSync(directory)) return [];
+  return readdirSync(directory)
+    .filter((file) => file.endsWith(caseExtension))
+    .map((file) => file.slice(0, -caseExtension.length))
+    .sort();
+}
+
+export function readCase(engine: string, name: string, prefix = ""): RecordedCase {
+  const text = readSections(engine, name).get(`${prefix}case`);
+  if (text === undefined) throw new Error(`there is no recorded case ${engine}/${name}`);
+  return caseSchema.parse(JSON.parse(text));
+}
+
+/** Returns null if the probe got no response. */
+export function findResponse(engine: string, name: string, member: string, probe: string, prefix = ""): string | null {
+  return readSections(engine, name).get(`${prefix}response ${member} ${probe}`) ?? null;
+}
+
+export function readResponse(engine: string, name: string, member: string, probe: string, prefix = ""): string {
+  const response = findResponse(engine, name, member, probe, prefix);
+  if (response === null) throw new Error(`${engine}/${name} has no response of ${member} to ${probe}`);
+  return response;
+}
+
+/** Returns the assessment that the engine must produce for the case, or null if none has been written yet. */
+export function readExpected(engine: string, name: string): unknown {
+  return JSON.parse(readSections(engine, name).get("expected") ?? "null");
+}
+
+export function writeExpected(engine: string, name: string, expected: unknown): void {
+  const others = [...readSections(engine, name)].filter(([section]) => section !== "expected");
+  writeSections(engine, name, new Map([["expected", JSON.stringify(expected, null, 2)], ...others]));
+}
+
+/** Replaces the recording and keeps the expectation, so that the new recording is checked against it. */
+export function writeCase(engine: string, name: string, poll: RecordedPoll, previous?: RecordedPoll): void {
+  const neutral = neutralizer();
+  const sections = new Map([...readSections(engine, name)].filter(([section]) => section === "expected"));
+  const addPoll = (prefix: string, { recorded, responses }: RecordedPoll): void => {
+    sections.set(`${prefix}case`, neutral(JSON.stringify(recorded, null, 2)));
+    for (const [key, response] of responses) sections.set(`${prefix}response ${key}`, neutral(response));
+  };
+  addPoll("", poll);
+  if (previous !== undefined) addPoll(previousPrefix, previous);
+  writeSections(engine, name, sections);
+}
+
+/** Where this checkout stands, and what this machine is reached at, is no part of what a cluster answered. */
+function neutralizer(): (text: string) => string {
+  const own = new Set(execFileSync("/bin/sh", ["-c", addressesScript], { encoding: "utf8" }).split("\n"));
+  return (text) =>
+    text
+      .replaceAll(process.cwd(), neutralRoot)
+      .replace(/^address .*\n?/gm, (line) => (own.has(line.trimEnd()) ? "" : line));
+}
+
+/** What stands in recordings for the folder they were made in. */
+export const neutralRoot = "/opt/evenkeel";
+
+/** Gives a raw answer another text: what no cluster of the lab can be brought to say. */
+export type Alter = (raw: string, probe: string, member: string) => string;
+
+const asRecorded: Alter = (raw) => raw;
+
+/** The readings of a case as the monitor would hand them to the engine, parsed anew from the raw answers. */
+export function replay<F extends SettingFields, P extends Probes>(
+  engine: Engine<F, P, unknown>,
+  name: string,
+  /** Of the look itself, and not of the one before. */
+  alter: Alter = asRecorded,
+): readonly MemberReadings<F, P>[] {
+  const hasPrevious = readSections(engine.id, name).has(`${previousPrefix}case`);
+  const before = hasPrevious ? replayPoll(engine, name, previousPrefix, asRecorded) : [];
+  return replayPoll(engine, name, "", alter).map((now) => {
+    const previous = before.find(({ site }) => site.node === now.site.node && site.member === now.site.member);
+    return previous === undefined ? now : { ...now, previous: previous.readings };
+  });
+}
+
+function replayPoll<F extends SettingFields, P extends Probes>(
+  engine: Engine<F, P, unknown>,
+  caseName: string,
+  prefix: string,
+  alter: Alter,
+): readonly MemberReadings<F, P>[] {
+  const recorded = readCase(engine.id, caseName, prefix);
+  return recorded.members.map(({ member, reachability, probes }) => {
+    const site = siteOf(engine, member);
+    const readings = Object.entries(engine.probes(site)).map(([name, probe]): readonly [string, Reading<unknown>] => {
+      const taken = probes[name];
+      if (taken === undefined) return [name, notAsked(member.node, member.member, name)];
+      const raw =
+        taken.reason === undefined
+          ? alter(readResponse(engine.id, caseName, member.member, name, prefix), name, member.member)
+          : "";
+      const evidence = (outcome: Evidence["outcome"]): Evidence => ({
+        id: evidenceId(member.node, member.member, name),
+        node: member.node,
+        ask: name,
+        outcome,
+        takenAt: taken.takenAt,
+        tookMs: taken.tookMs,
+        rawBytes: Buffer.byteLength(raw),
+      });
+      return [
+        name,
+        taken.reason === undefined
+          ? readingOf(probe, raw, evidence)
+          : { kind: "failed", reason: taken.reason, evidence: evidence("failed") },
+      ];
+    });
+    return { site, reachability, readings: Object.fromEntries(readings) as Readings<P> };
+  });
+}
+
+/** A recording older than the probe does not tell, as a host that does not answer does not: missing, with a reason, and never a value. */
+function notAsked(node: string, member: string, probe: string): Reading<unknown> {
+  const id = evidenceId(node, member, probe);
+  return {
+    kind: "failed",
+    reason: sentence("probe/not-told"),
+    evidence: { id, node, ask: probe, outcome: "failed", takenAt: 0, tookMs: 0, rawBytes: 0 },
+  };
+}

@@ -1,0 +1,75 @@
+import { spawnSync } from "node:child_process";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { engines, hostEngine } from "../../main/engine/registry";
+import { depthOf, depthPage, mergedWith } from "../setup/depth/depth-table";
+import { recordingsOf } from "../setup/depth/recordings";
+import { writeRecordings } from "../setup/depth/recordings-file";
+import { casesOf } from "./case";
+import { scenariosIn, type Scenario } from "./scenarios";
+
+/**
+ * `npm run record ENGINE [CASE...]` records cases from the scenarios of `test/live/ENGINE.test.ts` and, of another version, `ENGINE-4.test.ts`, writes what is expected of them, and brings
+ * docs/engines.md up to what was shown. Without a name it records every case that is missing. What was expected before is kept until it differs.
+ */
+const page = "docs/engines.md";
+const [id = "", ...named] = process.argv.slice(2);
+const ids = [hostEngine, ...engines].map((engine) => engine.id);
+if (!ids.includes(id)) fail(`there is no engine "${id}"; there are: ${ids.join(", ")}`);
+
+const script = `tools/record/record-${id}.ts`;
+const files = readdirSync("test/live")
+  .filter((name) => new RegExp(`^${id}(-\\d+)?\\.test\\.ts$`).test(name))
+  .map((name) => join("test/live", name))
+  .map((file) => ({ file, scenarios: scenariosIn(readFileSync(file, "utf8")) }));
+const known = files.flatMap(({ scenarios }) => scenarios.flatMap(({ cases }) => cases));
+const wanted = named.length > 0 ? named : known.filter((name) => !casesOf(id).includes(name));
+if (wanted.length === 0) fail(`every case of ${id} is recorded; name the one to be recorded anew: ${known.join(", ")}`);
+
+const byScript = wanted.filter((name) => !known.includes(name));
+if (byScript.length > 0 && !existsSync(script))
+  fail(`no scenario of test/live/${id}.test.ts records ${byScript.join(", ")}; there are: ${known.join(", ")}`);
+writeDepthOfRecordings();
+const ended = [
+  ...files
+    .filter(({ scenarios }) => scenarios.some(({ cases }) => cases.some((name) => wanted.includes(name))))
+    .map(({ file, scenarios }) =>
+      vitest("live on the lab", file, patternOf(scenarios, wanted), { EVENKEEL_DEPTH: "write" }),
+    ),
+  ...(byScript.length > 0 ? [run("tsx", [script, ...byScript])] : []),
+  vitest("pure", "test/unit/engine/conformance.test.ts", `${id}\\W+(${wanted.join("|")}) is judged`, {
+    EVENKEEL_EXPECT: "write",
+  }),
+];
+writeDepthOfRecordings();
+console.log(`\nRead what changed before you keep it: git diff test/recordings/${id} ${page}`);
+process.exitCode = ended.every((code) => code === 0) ? 0 : 1;
+
+/** The first scenario finds the cluster that the others are about. */
+function patternOf(all: readonly Scenario[], names: readonly string[]): string {
+  return all
+    .filter(({ cases }, at) => at === 0 || cases.some((name) => names.includes(name)))
+    .map(({ title }) => title.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&"))
+    .join("|");
+}
+
+function vitest(project: string, test: string, pattern: string, environment: Readonly<Record<string, string>>): number {
+  return run("vitest", ["run", "--project", project, test, "-t", pattern], environment);
+}
+
+function run(program: string, words: readonly string[], environment: Readonly<Record<string, string>> = {}): number {
+  const env = { ...process.env, EVENKEEL_RECORD: wanted.join(","), ...environment };
+  return spawnSync("npx", [program, ...words], { stdio: "inherit", env }).status ?? 1;
+}
+
+/** The page tells of recordings too. */
+function writeDepthOfRecordings(): void {
+  const recordings = engines.map((engine) => recordingsOf(engine.id, engine.recoveries));
+  writeRecordings(recordings);
+  writeFileSync(page, depthPage(mergedWith(readFileSync(page, "utf8"), depthOf(recordings, []), [])));
+}
+
+function fail(why: string): never {
+  console.error(`npm run record ENGINE [CASE...]: ${why}`);
+  process.exit(1);
+}

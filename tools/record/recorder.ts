@@ -1,0 +1,122 @@
+import { randomUUID } from "node:crypto";
+import { homedir, userInfo } from "node:os";
+import { setTimeout as pause } from "node:timers/promises";
+import type { Cluster } from "../../contract/model/inventory";
+import { systemClock } from "../../main/clock";
+import type { AnyEngine } from "../../main/engine/engine";
+import type { Reading } from "../../main/probe/probe";
+import { gather } from "../../main/monitor/gather";
+import { createTakeReadings, type Purpose, type TakeReadings } from "../../main/probe/run-probes";
+import { createWire } from "../../main/probe/wire/wire";
+import { everyCertificate, passwordsOf } from "../../test/support/wire-parts";
+import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
+import type { Access } from "../../main/ssh/access";
+import { createAccess } from "../../main/ssh/pool";
+import { resolveLogin } from "../../main/ssh/config/resolve-login";
+import { readSshConfig } from "../../main/ssh/config/ssh-config";
+import { casesOf, writeCase, type RecordedCase, type RecordedPoll } from "./case";
+
+/** Whether this run is to record the case: `npm run record` names those it wants, or wants all that are missing. */
+export function isWanted(engine: string, name: string): boolean {
+  const wanted = process.env.EVENKEEL_RECORD ?? "";
+  return wanted === "missing" ? !casesOf(engine).includes(name) : wanted.split(",").includes(name);
+}
+
+export interface RecordOptions extends Pick<RecordedCase, "what" | "version" | "origin"> {
+  /** Looks twice, so that rates can be made. */
+  readonly withPrevious?: boolean;
+  /** `recovery` also records the probes that only recoveries ask. */
+  readonly purpose?: Purpose;
+  /** What happens between the two looks; two seconds pass when left out. */
+  readonly betweenLooks?: () => Promise<void>;
+}
+
+export interface Recorder {
+  /** Looks at the cluster and writes the case `<engine>/<name>`. */
+  record(
+    engine: AnyEngine,
+    cluster: Pick<Cluster, "nodes" | "members">,
+    name: string,
+    options: RecordOptions,
+  ): Promise<void>;
+}
+
+/** Records what a real cluster answers, through the very same access and probes as the app; each look has connections of its own. */
+export function openRecorder(sshConfigPath: string, databasePassword: string | null = null): Recorder {
+  return {
+    record: async (engine, cluster, name, { withPrevious, betweenLooks, ...about }) => {
+      const eyes = openEyes(sshConfigPath, databasePassword);
+      try {
+        const first = await look(eyes, engine, cluster, about);
+        if (withPrevious !== true) return writeCase(engine.id, name, first);
+        await (betweenLooks?.() ?? pause(2_000));
+        writeCase(engine.id, name, await look(eyes, engine, cluster, about), first);
+      } finally {
+        await eyes.close();
+      }
+    },
+  };
+}
+
+interface Eyes {
+  readonly access: Access;
+  readonly take: TakeReadings;
+  close(): Promise<void>;
+}
+
+function openEyes(sshConfigPath: string, databasePassword: string | null): Eyes {
+  const clock = systemClock;
+  const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
+  const access = createAccess({
+    clock,
+    random: Math.random,
+    newNonce: randomUUID,
+    prompter: { ask: () => Promise.resolve({ kind: "refuse" }) },
+    hostKeys: hostKeyCheck,
+    resolve: async (login) => resolveLogin(await readSshConfig(sshConfigPath, desktop), login),
+  });
+  const wire = createWire(
+    passwordsOf(() => databasePassword),
+    everyCertificate,
+  );
+  return {
+    access,
+    take: createTakeReadings({ clock, wire, keptRawBytes: Number.MAX_SAFE_INTEGER }),
+    close: async () => {
+      wire.close();
+      await access.close();
+    },
+  };
+}
+
+async function look(
+  { access, take }: Eyes,
+  engine: AnyEngine,
+  { nodes, members }: Pick<Cluster, "nodes" | "members">,
+  { purpose, ...about }: Omit<RecordOptions, "withPrevious" | "betweenLooks">,
+): Promise<RecordedPoll> {
+  for (const { node, login } of nodes) access.know(node, login);
+  return engine.open(async (opened) => {
+    const { members: seen, taken } = await gather({ access, take }, opened, members, null, purpose);
+    const raws = new Map<string, string>();
+    const recorded: RecordedCase = {
+      engine: engine.id,
+      ...about,
+      recordedAt: new Date().toISOString(),
+      members: seen.map(({ site, reachability, readings }) => {
+        const probes = Object.entries(readings as Readonly<Record<string, Reading<unknown>>>).map(
+          ([probe, reading]) => {
+            const { id, takenAt, tookMs, rawBytes } = reading.evidence;
+            const answered = reading.kind !== "failed" || rawBytes > 0;
+            if (answered) raws.set(`${site.member} ${probe}`, taken.get(id)?.raw ?? "");
+            return [probe, { takenAt, tookMs, ...(!answered && { reason: reading.reason }) }] as const;
+          },
+        );
+        const member = members.find((one) => one.member === site.member);
+        if (member === undefined) throw new Error(`there is no member ${site.member}`);
+        return { member, reachability, probes: Object.fromEntries(probes) };
+      }),
+    };
+    return { recorded, responses: raws };
+  });
+}

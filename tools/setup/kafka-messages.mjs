@@ -1,0 +1,96 @@
+// Makes main/probe/wire/kafka/messages.json from the message definitions that every kafka-clients jar carries (Apache-2.0).
+//   unzip -qoj kafka-clients-VERSION.jar "common/message/*.json" -d DIR && node tools/setup/kafka-messages.mjs DIR > main/probe/wire/kafka/messages.json
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+const wanted = [
+  // Reads of a console.
+  "ApiVersions",
+  "Metadata",
+  "DescribeCluster",
+  "DescribeQuorum",
+  "DescribeTopicPartitions",
+  "DescribeLogDirs",
+  "DescribeConfigs",
+  "ListPartitionReassignments",
+  "ListOffsets",
+  "ListGroups",
+  "DescribeGroups",
+  "ConsumerGroupDescribe",
+  "OffsetFetch",
+  "FindCoordinator",
+  "ListTransactions",
+  "DescribeTransactions",
+  "DescribeProducers",
+  // Logging in.
+  "SaslHandshake",
+  "SaslAuthenticate",
+  // Recovery.
+  "ElectLeaders",
+  "AlterPartitionReassignments",
+  "IncrementalAlterConfigs",
+  "WriteTxnMarkers",
+  "UnregisterBroker",
+  // What a test needs to make states.
+  "CreateTopics",
+  "InitProducerId",
+  "AddPartitionsToTxn",
+  "Produce",
+  "EndTxn",
+  "Fetch",
+];
+
+const [directory] = process.argv.slice(2);
+const read = (name) => {
+  const text = readFileSync(join(directory, `${name}.json`), "utf8");
+  return JSON.parse(text.replace(/^\s*\/\/.*$/gm, ""));
+};
+/** "3+" is [3, 32767], "8-10" is [8, 10], "2" is [2, 2], "none" is null. */
+const range = (text) => {
+  if (text === undefined || text === "none") return undefined;
+  const [from, to] = text.endsWith("+") ? [text.slice(0, -1), 32767] : text.split("-");
+  return [Number(from), Number(to ?? from)];
+};
+const camel = (name) => name[0].toLowerCase() + name.slice(1);
+
+function fieldsOf(fields, common) {
+  return fields.map((field) => {
+    const element = field.type.replace(/^\[\]/, "");
+    const inner = field.fields ?? common.get(element);
+    return {
+      name: camel(field.name),
+      // A struct's own name is of no use: its fields stand below it.
+      type: inner === undefined ? field.type : field.type.startsWith("[]") ? "[]struct" : "struct",
+      versions: range(field.versions) ?? range(field.taggedVersions),
+      nullable: range(field.nullableVersions),
+      tag: field.tag,
+      tagged: range(field.taggedVersions),
+      default: field.default,
+      fields: inner && fieldsOf(inner, common),
+    };
+  });
+}
+
+function half(name) {
+  const message = read(name);
+  const common = new Map((message.commonStructs ?? []).map((struct) => [struct.name, struct.fields]));
+  return { message, fields: fieldsOf(message.fields, common) };
+}
+
+const messages = Object.fromEntries(
+  wanted.map((name) => {
+    const request = half(`${name}Request`);
+    const response = half(`${name}Response`);
+    return [
+      name,
+      {
+        key: request.message.apiKey,
+        versions: range(request.message.validVersions),
+        flexible: range(request.message.flexibleVersions)?.[0] ?? 32767,
+        request: request.fields,
+        response: response.fields,
+      },
+    ];
+  }),
+);
+process.stdout.write(`${JSON.stringify(messages)}\n`);

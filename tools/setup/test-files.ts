@@ -1,0 +1,53 @@
+// Decides from a test file's source which suite it belongs to, so that a new file needs no registration.
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+/** Paths from the repository root, with forward slashes. */
+export function findTestFiles(pattern: RegExp): readonly string[] {
+  return readdirSync("test", { withFileTypes: true })
+    .filter(({ name }) => name !== "recordings")
+    .flatMap((entry) =>
+      entry.isDirectory()
+        ? readdirSync(join("test", entry.name), { recursive: true, encoding: "utf8" }).map((path) =>
+            join("test", entry.name, path),
+          )
+        : [join("test", entry.name)],
+    )
+    .map((path) => path.replaceAll("\\", "/"))
+    .filter((path) => pattern.test(path))
+    .sort();
+}
+
+/** The source of a test file and of the test helpers that it imports. The lab's own code is left out: it mentions every cluster. */
+export function readWithHelpers(file: string, seen = new Set<string>()): string {
+  if (seen.has(file)) return "";
+  seen.add(file);
+  const source = readFileSync(file, "utf8");
+  const helpers = [...source.matchAll(/^(?:import (?!type ).*|\}) from "(\.[^"]+)";$/gm)]
+    .map(([, path]) => `${join(dirname(file), path ?? "").replaceAll("\\", "/")}.ts`)
+    .filter((path) => /(^|\/)(test\/(live|app)|tools\/demo)\//.test(path) && existsSync(path));
+  return [source, ...helpers.map((helper) => readWithHelpers(helper, seen))].join("\n");
+}
+
+export function startsLab(file: string): boolean {
+  return /\bstartLab\(/.test(readWithHelpers(file));
+}
+
+/** Vitest files that start lab hosts: the scenarios, and the tests of the lab and of practice mode. */
+export function findLabFiles(): readonly string[] {
+  return findTestFiles(/^test\/(live|app|integration)\/.*\.test\.ts$/).filter(
+    (file) => file.startsWith("test/live/") || startsLab(file),
+  );
+}
+
+/** Playwright files that start lab hosts. */
+export function findLabSpecs(): readonly string[] {
+  return findTestFiles(/^test\/app\/.*\.spec\.ts$/).filter(startsLab);
+}
+
+/** Unit test files that replace modules, and so cannot share them with other files. */
+export function findMockingFiles(): readonly string[] {
+  return findTestFiles(/^test\/unit\/.*\.test\.tsx?$/).filter((file) =>
+    /\bvi\.(mock|doMock|resetModules)\(/.test(readFileSync(file, "utf8")),
+  );
+}
