@@ -17,7 +17,9 @@ const ClusterView = lazy(() => import("./views/cluster/cluster-view").then((file
 const FleetThen = lazy(() => import("./views/history/fleet-then").then((file) => ({ default: file.FleetThen })));
 const HostView = lazy(() => import("./views/hosts/host-view").then((file) => ({ default: file.HostView })));
 const HostsView = lazy(() => import("./views/hosts/hosts-view").then((file) => ({ default: file.HostsView })));
-const SettingsView = lazy(() => import("./views/settings/settings-view").then((file) => ({ default: file.SettingsView })));
+const SettingsView = lazy(() =>
+  import("./views/settings/settings-view").then((file) => ({ default: file.SettingsView })),
+);
 
 export function App(): ReactElement {
   return (

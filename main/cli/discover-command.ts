@@ -1,5 +1,11 @@
 import { randomUUID } from "node:crypto";
-import type { AddressHosts, Discovery, DiscoveryProgress, MemberChange, ServiceAccess } from "../../contract/model/inventory";
+import type {
+  AddressHosts,
+  Discovery,
+  DiscoveryProgress,
+  MemberChange,
+  ServiceAccess,
+} from "../../contract/model/inventory";
 import { sentence } from "../../contract/i18n/message";
 import { ask, clusterNamed, fail, type Context } from "./context";
 import type { CoreCommand, Options } from "./definition";

@@ -1,4 +1,9 @@
-import { countByStatus, groupBlockers, listWorkingTargets, type PreflightRecovery } from "../../contract/model/preflight";
+import {
+  countByStatus,
+  groupBlockers,
+  listWorkingTargets,
+  type PreflightRecovery,
+} from "../../contract/model/preflight";
 import { sentence } from "../../contract/i18n/message";
 import { ask, clusterNamed, type Context } from "./context";
 import type { CoreCommand } from "./definition";

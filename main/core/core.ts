@@ -5,7 +5,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import { z } from "zod";
 import type { ClusterSummary } from "../../contract/model/assessment";
 import { automaticRecordSchema } from "../../contract/model/automatic";
-import { certificateRecordSchema, knownCertificateSchema, type KnownCertificate } from "../../contract/model/certificates";
+import {
+  certificateRecordSchema,
+  knownCertificateSchema,
+  type KnownCertificate,
+} from "../../contract/model/certificates";
 import type { EventName, EventPayload } from "../../contract/ipc/channels";
 import { saidOf } from "../../contract/logic/findings";
 import { hostKeyRecordSchema } from "../../contract/model/host-keys";

@@ -5,7 +5,14 @@ import type { EvidenceId, Figure } from "../../contract/model/figure";
 import type { FindingCode, Level, NamedFigure, Reachability, Subject } from "../../contract/model/health";
 import type { Member, ServiceAccess, SettingValue } from "../../contract/model/inventory";
 import type { Risk } from "../../contract/model/recovery";
-import { sentence, type Catalogue, type Code, type Fact, type Language, type Sentence } from "../../contract/i18n/message";
+import {
+  sentence,
+  type Catalogue,
+  type Code,
+  type Fact,
+  type Language,
+  type Sentence,
+} from "../../contract/i18n/message";
 import type { IfGone, Tolerance } from "../../contract/model/tolerance";
 import type { Drawing } from "../../contract/model/topology";
 import type {

@@ -1,6 +1,12 @@
 // Turns the rows of a table, from a text file or a workbook, into hosts.
 import { isIP } from "node:net";
-import type { ColumnChoice, ColumnMeaning, ImportColumn, ImportedHost, ImportProblem } from "../../contract/model/hosts";
+import type {
+  ColumnChoice,
+  ColumnMeaning,
+  ImportColumn,
+  ImportedHost,
+  ImportProblem,
+} from "../../contract/model/hosts";
 import { normalizeCell, parseAddress } from "./address";
 import { isHostName, loginFrom } from "./ansible-hosts";
 import { nothingRead, problem, type FoundHosts, type Position } from "./found";

@@ -4,7 +4,14 @@ import type { Finding } from "../../contract/model/health";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Report } from "../../contract/model/report";
 import { say, wordsOf } from "../../contract/i18n/format-message";
-import { sentence, type Catalogue, type Code, type Fact, type Language, type Sentence } from "../../contract/i18n/message";
+import {
+  sentence,
+  type Catalogue,
+  type Code,
+  type Fact,
+  type Language,
+  type Sentence,
+} from "../../contract/i18n/message";
 
 export interface FrontWords {
   readonly said: (one: Sentence) => string;

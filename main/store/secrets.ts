@@ -2,7 +2,12 @@ import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, renameSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { z } from "zod";
-import { secretNameSchema, type KeptSecrets, type KeyStorageState, type SecretName } from "../../contract/model/secrets";
+import {
+  secretNameSchema,
+  type KeptSecrets,
+  type KeyStorageState,
+  type SecretName,
+} from "../../contract/model/secrets";
 import { sentence, type Sentence } from "../../contract/i18n/message";
 import { openDocument, StoreError, type Document } from "./durable-file";
 import { secretsFormat } from "./newer-data";

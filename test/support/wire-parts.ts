@@ -1,6 +1,10 @@
 import { join } from "node:path";
 import { z } from "zod";
-import { certificateRecordSchema, knownCertificateSchema, type KnownCertificate } from "../../contract/model/certificates";
+import {
+  certificateRecordSchema,
+  knownCertificateSchema,
+  type KnownCertificate,
+} from "../../contract/model/certificates";
 import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
 import { createCertificateDesk, type CertificateDesk } from "../../main/core/credentials/certificates";

@@ -3,7 +3,13 @@ import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { z } from "zod";
-import { channelSchema, inKeyStorage, secretFields, type Channel, type ChannelStatus } from "../../../contract/model/alerts";
+import {
+  channelSchema,
+  inKeyStorage,
+  secretFields,
+  type Channel,
+  type ChannelStatus,
+} from "../../../contract/model/alerts";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Cluster } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";

@@ -1,5 +1,11 @@
 import type { Takes } from "../../../contract/ipc/channels";
-import type { ColumnChoice, ImportedHost, ImportFormat, ImportOutcome, ImportPreview } from "../../../contract/model/hosts";
+import type {
+  ColumnChoice,
+  ImportedHost,
+  ImportFormat,
+  ImportOutcome,
+  ImportPreview,
+} from "../../../contract/model/hosts";
 import type { Cluster, Login } from "../../../contract/model/inventory";
 import { sentence } from "../../../contract/i18n/message";
 import { acceptHosts, compareHosts, type HostDifference } from "../../import/compare-hosts";

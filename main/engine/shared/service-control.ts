@@ -1,4 +1,9 @@
-import { launchSchema, serviceControlSchema, type DirectControl, type ServiceControl } from "../../../contract/model/control";
+import {
+  launchSchema,
+  serviceControlSchema,
+  type DirectControl,
+  type ServiceControl,
+} from "../../../contract/model/control";
 
 export type { Container, DirectControl, Launch, Manager, ServiceControl, Unit } from "../../../contract/model/control";
 

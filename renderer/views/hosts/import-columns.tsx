@@ -1,6 +1,11 @@
 import { NativeSelect, SimpleGrid, Title } from "@mantine/core";
 import type { ReactElement } from "react";
-import { columnMeanings, type ColumnChoice, type ColumnMeaning, type ImportColumn } from "../../../contract/model/hosts";
+import {
+  columnMeanings,
+  type ColumnChoice,
+  type ColumnMeaning,
+  type ImportColumn,
+} from "../../../contract/model/hosts";
 import { visible } from "../../../contract/logic/visible";
 import { useWords } from "../../i18n/words";
 

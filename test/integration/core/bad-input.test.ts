@@ -13,7 +13,11 @@ import { postgresql } from "../../../main/engine/postgresql";
 import { siteOf } from "../../../main/monitor/gather";
 import { createSecretVault } from "../../../main/store/secrets";
 import { fakeKeyStorage } from "../../support/fake-key-storage";
-import { startEmbeddedCluster, whatIsMissing, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
+import {
+  startEmbeddedCluster,
+  whatIsMissing,
+  type EmbeddedCluster,
+} from "../../../tools/lab/embedded/embedded-cluster";
 import { freePort } from "../../../tools/lab/free-port";
 import { startSshd, systemSshd } from "../../../tools/lab/sshd";
 import { makeAccount } from "../ssh/accounts";

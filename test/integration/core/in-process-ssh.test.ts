@@ -2,7 +2,11 @@ import { execFileSync, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { connect } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { startEmbeddedCluster, whatIsMissing, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
+import {
+  startEmbeddedCluster,
+  whatIsMissing,
+  type EmbeddedCluster,
+} from "../../../tools/lab/embedded/embedded-cluster";
 import { openCore, type OpenCore } from "./open-core";
 
 const cannotRun = whatIsMissing() !== null && process.env.CI !== "true";

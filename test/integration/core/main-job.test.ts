@@ -12,7 +12,11 @@ import { runCommand } from "../../../main/cli/command";
 import { createCore } from "../../../main/core/core";
 import type { Core } from "../../../main/core/ipc/port";
 import { noKeyStorage } from "../../../main/store/secrets";
-import { whatIsMissing, startEmbeddedCluster, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
+import {
+  whatIsMissing,
+  startEmbeddedCluster,
+  type EmbeddedCluster,
+} from "../../../tools/lab/embedded/embedded-cluster";
 
 const missing = process.env.CI === "true" ? null : whatIsMissing();
 

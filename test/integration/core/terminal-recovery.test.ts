@@ -6,7 +6,11 @@ import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runCommand } from "../../../main/cli/command";
 import type { CommandParts } from "../../../main/cli/context";
-import { startEmbeddedCluster, whatIsMissing, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
+import {
+  startEmbeddedCluster,
+  whatIsMissing,
+  type EmbeddedCluster,
+} from "../../../tools/lab/embedded/embedded-cluster";
 
 const missing = process.env.CI === "true" ? null : whatIsMissing();
 const patiently = { timeout: 120_000, interval: 100 };

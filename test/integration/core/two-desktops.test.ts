@@ -4,7 +4,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
-import { startEmbeddedCluster, whatIsMissing, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
+import {
+  startEmbeddedCluster,
+  whatIsMissing,
+  type EmbeddedCluster,
+} from "../../../tools/lab/embedded/embedded-cluster";
 import { openCore, type OpenCore } from "./open-core";
 
 const missing = process.env.CI === "true" ? null : whatIsMissing();

@@ -9,8 +9,16 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { canMakeAccounts, makeAccount } from "../ssh/accounts";
 import { isDebian } from "../../../tools/setup/debian.mjs";
 import { findBinaries } from "../../../tools/lab/embedded/binaries";
-import { startEmbeddedCluster, whatIsMissing, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
-import { hasMicromamba, installCondaPostgres, unpackDebianPostgres } from "../../../tools/lab/embedded/install-postgres";
+import {
+  startEmbeddedCluster,
+  whatIsMissing,
+  type EmbeddedCluster,
+} from "../../../tools/lab/embedded/embedded-cluster";
+import {
+  hasMicromamba,
+  installCondaPostgres,
+  unpackDebianPostgres,
+} from "../../../tools/lab/embedded/install-postgres";
 import { serverOf } from "../../../tools/lab/embedded/postmaster";
 
 const runFile = promisify(execFile);

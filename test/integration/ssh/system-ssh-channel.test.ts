@@ -7,7 +7,13 @@ import { wordsOf } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { problemOf } from "../../../main/ssh/ssh-error";
 import { openProxy } from "../../../main/ssh/system/system-ssh-channel";
-import { muxHello, muxPacket, muxProxyAgreed, muxTerminate, muxVersion } from "../../../main/ssh/system/system-ssh-wire";
+import {
+  muxHello,
+  muxPacket,
+  muxProxyAgreed,
+  muxTerminate,
+  muxVersion,
+} from "../../../main/ssh/system/system-ssh-wire";
 
 /** What no real ssh says: a fake behind its control socket. */
 describe("a control socket that does not keep to the protocol", () => {

@@ -32,6 +32,8 @@ it("writes an engine whose types, style, imports and words are right", { timeout
   expect(run("tsc", "-p", "own.json")).toBe("");
   expect(run("oxfmt", ...written)).toBe("");
   expect(run("oxlint", ...sources)).toBe("");
-  expect(run("vitest", "run", "--project", "pure", "test/unit/architecture.test.ts", "test/unit/catalogue.test.ts")).toBe("");
+  expect(
+    run("vitest", "run", "--project", "pure", "test/unit/architecture.test.ts", "test/unit/catalogue.test.ts"),
+  ).toBe("");
   expect(() => writeEngine(root, "sample-store")).toThrow("already");
 });

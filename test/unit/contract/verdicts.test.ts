@@ -3,7 +3,13 @@ import { assessmentSchema } from "../../../contract/model/assessment";
 import { findOutliers, predictShares } from "../../../contract/logic/balance-limits";
 import { listMetrics } from "../../../contract/logic/metrics";
 import { unfilled } from "../../../contract/i18n/format-message";
-import { assessStatus, assessStatusNow, judgeBalance, judgeConsistency, wordVerdict } from "../../../contract/logic/verdicts";
+import {
+  assessStatus,
+  assessStatusNow,
+  judgeBalance,
+  judgeConsistency,
+  wordVerdict,
+} from "../../../contract/logic/verdicts";
 import { catalogues } from "../../../main/core/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { figuresOf } from "../../../main/store/history-figures";

@@ -8,7 +8,15 @@ import { engines, hostEngine } from "../../../main/engine/registry";
 import { NotThere, ParseError } from "../../../main/probe/probe";
 import { siteOf } from "../../../main/monitor/gather";
 import { chooseLength } from "../../../tools/setup/property-runs";
-import { casesOf, neutralRoot, readCase, readExpected, readResponse, replay, writeExpected } from "../../../tools/record/case";
+import {
+  casesOf,
+  neutralRoot,
+  readCase,
+  readExpected,
+  readResponse,
+  replay,
+  writeExpected,
+} from "../../../tools/record/case";
 import { casesRoot, readSections } from "../../../tools/record/case-file";
 import { assessCase, judge, type Judged } from "../../../tools/record/judged";
 

@@ -1,7 +1,14 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
-import { brokenPromises, depthOf, depthPage, parseTitle, promisesOf, type ShownTest } from "../../../tools/setup/depth/depth-table";
+import {
+  brokenPromises,
+  depthOf,
+  depthPage,
+  parseTitle,
+  promisesOf,
+  type ShownTest,
+} from "../../../tools/setup/depth/depth-table";
 import { recordingsOf } from "../../../tools/setup/depth/recordings";
 import { writeRecordings } from "../../../tools/setup/depth/recordings-file";
 

@@ -95,7 +95,9 @@ it.each([
 });
 
 it("finds the files that start a lab, also through a helper", () => {
-  expect(findLabFiles()).toEqual(expect.arrayContaining(["test/app/practise.test.ts", "test/integration/lab/lab.test.ts"]));
+  expect(findLabFiles()).toEqual(
+    expect.arrayContaining(["test/app/practise.test.ts", "test/integration/lab/lab.test.ts"]),
+  );
   expect(findLabFiles()).not.toContain("test/integration/core/main-job.test.ts");
   expect(findLabSpecs()).toContain("test/app/every-engine.spec.ts");
   expect(findLabSpecs()).not.toContain("test/app/main-job.spec.ts");

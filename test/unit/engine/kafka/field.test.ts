@@ -6,7 +6,14 @@ import { decodeResponse, encodeRequest } from "../../../../main/probe/wire/kafka
 import { askOfEvery } from "../../../../main/probe/wire/kafka/lists";
 import { askWithFallback } from "../../../../main/probe/wire/kafka/wire";
 import { offered } from "../../../support/altered";
-import { editCase, explainLogLine, listLevels, listObjections, readAdvice, type Parsed } from "../../../support/field-cases";
+import {
+  editCase,
+  explainLogLine,
+  listLevels,
+  listObjections,
+  readAdvice,
+  type Parsed,
+} from "../../../support/field-cases";
 
 /** The topic `payments` becomes the topic of committed offsets, and one probe's answer is edited. */
 const editAnswer = (name: string, wanted: string, edit: (answer: Parsed) => void) =>
