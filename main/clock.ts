@@ -1,4 +1,7 @@
-/** Time as a parameter. `nowMs` is wall clock for people; `monotonicMs` never jumps and is for measuring and deadlines. */
+/**
+ * An injectable clock. `nowMs` is the wall-clock time, for display. `monotonicMs` never jumps, so it is used for
+ * durations and deadlines.
+ */
 export interface Clock {
   nowMs(): number;
   monotonicMs(): number;

@@ -1,6 +1,6 @@
 /**
- * Lets some begin at once; the others wait in line. A place is free again when its work is over, or after `atWorkMs`: who is still at it then
- * waits for somebody else, and not for this processor.
+ * Limits how many tasks run at once; the others wait in a queue. A task releases its slot when it finishes or after
+ * `atWorkMs`, because by then it is waiting for I/O and not using the CPU.
  */
 export function createLine(atOnce: number, atWorkMs: number): <T>(work: () => Promise<T>) => Promise<T> {
   const waiting: (() => void)[] = [];

@@ -1,16 +1,17 @@
 #!/usr/bin/env node
-// Stands in for fpm where electron-builder calls it for a .deb (CUSTOM_FPM_PATH): the same arguments, the package made by Debian's dpkg-deb.
-// electron-builder would otherwise download fpm; what the test installs is thus made by what a release is made by.
+// Replaces fpm when electron-builder builds a .deb (CUSTOM_FPM_PATH). It accepts the same arguments and builds the
+// package with dpkg-deb. This avoids downloading fpm, and means that tests and releases build the package with the same
+// tool.
 import { execFileSync } from "node:child_process";
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
-/** Options without a value, and options that may come more than once. */
+/** Options that take no value, and options that may be repeated. */
 const flags = new Set(["force", "debug"]);
 const repeated = new Set(["d", "deb-recommends"]);
 const maintainerScripts = { "after-install": "postinst", "after-remove": "postrm" };
-/** gz is chosen where the package is only tried, so it is made quickly. */
+/** gz is used only for test builds, so it uses the fastest compression level. */
 const compressions = { xz: ["-Zxz"], gz: ["-Zgzip", "-z1"] };
 
 const { options, mappings } = readArguments(process.argv.slice(2));
@@ -29,7 +30,10 @@ try {
   rmSync(root, { recursive: true, force: true });
 }
 
-/** Options as lists by name; everything without a dash is `<source>=<place in the package>`. */
+/**
+ * Parses the arguments into lists of values by option name. An argument without a dash is a `<source>=<path in the
+ * package>` mapping.
+ */
 function readArguments(words) {
   const options = {};
   const mappings = [];

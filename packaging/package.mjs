@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Packages the built app for this system into dist/: from the declared Electron and no other.
+// Packages the built app for this platform into dist/, using only the Electron version that the project declares.
 import { execFileSync } from "node:child_process";
 import { resolve } from "node:path";
 import { declaredProgram } from "../tools/setup/electron-runtime.mjs";

@@ -1,7 +1,9 @@
 import { contextBridge, ipcRenderer } from "electron";
 import { eventChannel, eventNames, requestChannel, requestNames } from "../contract/ipc/channel-names";
 
-/** One function a request and one subscription an event; the view never sees an Electron object. */
+/**
+ * Exposes one function per request and one subscription per event, so that the renderer never gets an Electron object.
+ */
 const request = Object.fromEntries(
   requestNames.map((name) => [
     name,

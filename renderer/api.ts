@@ -11,7 +11,7 @@ declare global {
   }
 }
 
-/** Puts a request to the core. Never rejects: what goes wrong is the reply. */
+/** Sends a request to the core. Never rejects; errors are returned in the reply. */
 export function request<N extends RequestName>(name: N, argument: Takes<N>): Promise<Reply<N>> {
   const ask: (taken: Takes<N>) => Promise<Reply<N>> = window.evenkeel.request[name];
   return ask(argument);

@@ -12,7 +12,7 @@ import { cssVariables, theme } from "./style/theme";
 import { FleetView } from "./views/fleet/fleet-view";
 import { AddedClusterNotices } from "./views/add-cluster/found-clusters-preflight";
 
-// What the first page does not need is loaded when it is opened.
+// Views that the start page does not need are loaded on demand.
 const ClusterView = lazy(() => import("./views/cluster/cluster-view").then((file) => ({ default: file.ClusterView })));
 const FleetThen = lazy(() => import("./views/history/fleet-then").then((file) => ({ default: file.FleetThen })));
 const HostView = lazy(() => import("./views/hosts/host-view").then((file) => ({ default: file.HostView })));
@@ -72,7 +72,7 @@ export function Waiting(): ReactElement {
   return <Loader role="status" size="sm" m="auto" aria-label={word("ui/loading")} />;
 }
 
-/** What a person must know wherever they are: the core is away, something was refused, a file was damaged. */
+/** Shows app-wide notices, such as a stopped core, a failed request or a corrupt data file. */
 function Notices(): ReactElement {
   const { word, said } = useWords();
   const isCoreRunning = useStore((state) => state.isCoreRunning);
@@ -119,7 +119,10 @@ function Notices(): ReactElement {
   );
 }
 
-/** Drawn anew when the place changes; each view hears of its own cluster by itself. */
+/**
+ * Renders the view for a route. It re-renders only when the route changes, because each view subscribes to its own
+ * data.
+ */
 const Shown = memo(function Shown({ place }: { readonly place: Place }): ReactElement {
   switch (place.kind) {
     case "fleet":

@@ -10,7 +10,10 @@ import { byEnvironment, type EnvironmentGroup } from "./views/fleet/fleet-model"
 
 type Placed = Pick<ClusterSummary, "clusterId" | "environment" | "level" | "name">;
 
-/** Every cluster at hand, by what it is for; what needs a look says since when. */
+/**
+ * The navigation sidebar. It lists all clusters by environment and shows how long each unhealthy cluster has had its
+ * problem.
+ */
 export function SideBar(): ReactElement {
   const { word } = useWords();
   const groups = useGroups();
@@ -72,7 +75,10 @@ export function SideBar(): ReactElement {
   );
 }
 
-/** Sorted anew only when a cluster is named, placed or judged otherwise; each link hears of its own cluster. */
+/**
+ * Groups the clusters by environment. Recomputed only when a name, environment or health level changes, because each
+ * link subscribes to its own cluster.
+ */
 function useGroups(): readonly EnvironmentGroup<Placed>[] {
   const placed = useStore(({ fleet }) =>
     JSON.stringify(

@@ -3,26 +3,34 @@ import { unitSchema } from "../model/figure";
 import { formatUnit, messageFormats } from "./format";
 import type { Catalogue, Fact, Language, Sentence } from "./message";
 
-/** A code among the facts may be said by words that take facts themselves; a code among those is not looked for. */
+/** A parameter can be a message code whose template has placeholders of its own. Deeper nesting is not expanded. */
 const deepest = 1;
 
-/** Parameters that only select special advice. A message without one, such as a stored one, has the general text. */
+/**
+ * Parameters that only select more specific advice. If one is missing, as in an older stored message, the general text
+ * is used.
+ */
 const optionalSelectors = ["topology", "cause"];
 
-/** A slot of a template: the fact's name, then the words it chooses in ICU's form, or the name of a format. */
+/**
+ * Matches a placeholder: the parameter name, optionally followed by an ICU plural or select clause or by a format name.
+ */
 const slot = /\{\{\s*([A-Za-z0-9]+)\s*(?:,\s*(?:((?:plural|select)\s*,(?:[^{}]|\{[^{}]*\})+)|([A-Za-z]+)\s*))?\}\}/g;
 
 /**
- * The words of a sentence. A template names its facts as `{{fact}}` or `{{fact, format}}`; a number chooses words as ICU writes it,
- * `{{count, plural, one {# server} other {# servers}}}`, and a text by `select`. A fact that is itself a code of the catalogue
- * (a role, an action, why something is so) is said by that code's own words, filled with the same facts; an empty one, such as a list of
- * nobody, is said as "none", and one that is missing as "(not told)". A code without a template is shown as it is: wrong, but never silent.
+ * Formats a message. Templates refer to parameters as `{{name}}` or `{{name, format}}` and support ICU `plural` and
+ * `select`, as in `{{count, plural, one {# server} other {# servers}}}`. A parameter that is itself a message code,
+ * such as a role, is replaced by that message, filled with the same parameters. An empty parameter is shown as "none"
+ * and a missing one as "(not reported)". A code without a template is printed as is, so that the mistake is visible.
  */
 export function say(catalogue: Catalogue, language: Language, sentence: Sentence): string {
   return filled(catalogue, language, simplify(catalogue, sentence), () => wordsOf(catalogue, "assess/not-told") ?? "…");
 }
 
-/** The SSH client's own words for a closed port mean nothing to a reader. Stored messages carry them too, so they are replaced here. */
+/**
+ * Replaces the SSH client's obscure error for a closed port. This is done while formatting because stored messages
+ * contain that error too.
+ */
 function simplify(catalogue: Catalogue, sentence: Sentence): Sentence {
   const { code, facts } = sentence;
   const isClosedPort = code === "ssh/dial-refused" && /Connection refused$/i.test(String(facts["problem"]));
@@ -31,7 +39,7 @@ function simplify(catalogue: Catalogue, sentence: Sentence): Sentence {
 
 const closedPort = "report/port-closed";
 
-/** The slots of a sentence that none of its facts fills; for tests. */
+/** Lists the placeholders for which a message has no parameter. Used by tests. */
 export function unfilled(catalogue: Catalogue, sentence: Sentence): readonly string[] {
   const names: string[] = [];
   filled(catalogue, "en", sentence, (name) => (names.push(name), ""));
@@ -58,12 +66,15 @@ function filled(
   return template === undefined ? `${code} ${JSON.stringify(facts)}` : fill(template, 0);
 }
 
-/** The words of a code. A slot may be called `constructor`, which every object has a property of. */
+/**
+ * Returns the template for a code. Only own properties count, because a parameter value such as `constructor` would
+ * match an inherited one.
+ */
 export function wordsOf(catalogue: Catalogue, code: string): string | undefined {
   return Object.hasOwn(catalogue, code) ? catalogue[code] : undefined;
 }
 
-/** The format `unit` is that of the fact of this name, for sentences that speak of any figure. */
+/** The `unit` format takes the unit from the parameter named `unit`, for messages that can describe any metric. */
 function sayFact(language: Language, fact: Fact, format: string | undefined, facts: Sentence["facts"]): string {
   const unit = format === "unit" ? unitSchema.safeParse(facts["unit"]).data : undefined;
   if (unit !== undefined) return formatUnit(fact, unit, language);
@@ -71,7 +82,7 @@ function sayFact(language: Language, fact: Fact, format: string | undefined, fac
   return typeof fact === "number" && formatted !== undefined ? formatted(fact, language) : String(fact);
 }
 
-/** The choices of all templates said so far, read once each. */
+/** Caches the parsed ICU plural and select clauses. */
 const choices = new Map<string, IntlMessageFormat>();
 
 function chosen(language: Language, choice: string, fact: Fact): string {

@@ -1,7 +1,10 @@
 import type { Unit } from "../model/figure";
 import type { Language } from "./message";
 
-/** A host may tell any figure at all; whatever it is, it is shown, and no view or report breaks on it. */
+/**
+ * Formats NaN and infinite values; returns null for any other value. A host can report any number, and that must not
+ * break a view or report.
+ */
 function odd(value: number, language: Language): string | null {
   if (Number.isNaN(value)) return language === "en" ? "not a number" : "不是数字";
   return Number.isFinite(value) ? null : value < 0 ? "−∞" : "∞";
@@ -11,7 +14,7 @@ const byteUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
 const formats = new Map<string, Intl.NumberFormat>();
 
-/** The same one each time: making one takes a hundred times as long as writing a number with it. */
+/** Returns a cached formatter, because creating one takes about 100 times as long as formatting a number. */
 export function numberFormat(language: Language, options: Intl.NumberFormatOptions): Intl.NumberFormat {
   const key = `${language} ${JSON.stringify(options)}`;
   const format = formats.get(key) ?? new Intl.NumberFormat(language, options);
@@ -21,7 +24,7 @@ export function numberFormat(language: Language, options: Intl.NumberFormatOptio
 
 const dateFormats = new Map<string, Intl.DateTimeFormat>();
 
-/** As `numberFormat`, for moments on the clock of this desktop. */
+/** Returns a cached date formatter that uses this computer's time zone. */
 export function dateFormat(language: Language, options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat {
   const key = `${language} ${JSON.stringify(options)}`;
   const format = dateFormats.get(key) ?? new Intl.DateTimeFormat(language, options);
@@ -32,7 +35,7 @@ export function dateFormat(language: Language, options: Intl.DateTimeFormatOptio
 function decimal(value: number, language: Language, digits: number): string {
   const said = odd(value, language);
   if (said !== null) return said;
-  // Hundreds of digits say less than their count.
+  // Very large numbers are easier to read in scientific notation.
   const notation = Math.abs(value) < 1e15 ? "standard" : "scientific";
   return numberFormat(language, { maximumFractionDigits: digits, notation }).format(value);
 }
@@ -41,7 +44,7 @@ function bytes(value: number, language: Language): string {
   const said = odd(value, language);
   if (said !== null) return said;
   const size = Math.abs(value);
-  // A rate may be less than a byte a second.
+  // A rate can be less than one byte per second.
   const power = size < 1 ? 0 : Math.min(byteUnits.length - 1, Math.floor(Math.log2(size) / 10));
   const scaled = value / 2 ** (10 * power);
   return `${decimal(scaled, language, Number.isInteger(scaled) || scaled >= 100 ? 0 : 1)} ${byteUnits[power] ?? ""}`;
@@ -71,7 +74,10 @@ function duration(value: number, language: Language): string {
   return `${sign}${whole}${rest > 0 ? ` ${rest} ${word(second)}` : ""}`;
 }
 
-/** Null for what is no moment of the calendar, which ends in the year 275760: a clock that was never set, or a garbled answer. */
+/**
+ * Returns null if the time is outside the range of Date, which ends in the year 275760. An unset clock or a garbled
+ * response can produce such a value.
+ */
 export function dateOf(atMs: number): Date | null {
   const date = new Date(atMs);
   return Number.isNaN(date.getTime()) ? null : date;
@@ -80,7 +86,7 @@ export function dateOf(atMs: number): Date | null {
 function instant(value: number, language: Language): string {
   const date = dateOf(value);
   if (date === null) return language === "en" ? `no date (${value} ms)` : `不是日期（${value} 毫秒）`;
-  // Unambiguous in every language, and the same as in logs.
+  // This format is unambiguous in every language and matches the logs.
   return date
     .toISOString()
     .replace("T", " ")
@@ -93,7 +99,7 @@ function ratio(value: number, language: Language): string {
     : decimal(value, language, 0);
 }
 
-/** The formats message templates may name, as in `{{lagBytes, bytes}}`. */
+/** The formats that message templates can use, as in `{{lagBytes, bytes}}`. */
 export const messageFormats: Readonly<Record<string, (value: number, language: Language) => string>> = {
   bytes,
   bytesPerSecond: (value, language) => `${bytes(value, language)}/s`,
@@ -104,7 +110,7 @@ export const messageFormats: Readonly<Record<string, (value: number, language: L
   perSecond: (value, language) => `${decimal(value, language, 1)}/s`,
 };
 
-/** A known value as a person reads it. */
+/** Formats a value for display according to its unit. */
 export function formatUnit(value: string | number | boolean, unit: Unit, language: Language): string {
   if (typeof value === "boolean") return language === "en" ? (value ? "yes" : "no") : value ? "是" : "否";
   if (typeof value === "string") return value;

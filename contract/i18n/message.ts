@@ -1,17 +1,17 @@
 import { z } from "zod";
 
-/** A value a sentence is filled with. Its unit is named by the message that shows it, as in `{{lagBytes, bytes}}`. */
+/** A parameter of a message. The template specifies its unit, as in `{{lagBytes, bytes}}`. */
 export const factSchema = z.union([z.string(), z.number(), z.boolean()]);
 export type Fact = z.infer<typeof factSchema>;
 
 /**
- * What is said to a person: a code of the message catalogue and the facts it is filled with.
- * The words are made where they are read (view, report, command line), so that all say the same in the reader's language.
+ * A user-facing message: a catalogue code and its parameters. The UI, reports and CLI each format it when it is
+ * displayed, so all show the same text in the reader's language.
  */
 export const sentenceSchema = z.object({ code: z.string(), facts: z.record(z.string(), factSchema) });
 export type Sentence = z.infer<typeof sentenceSchema>;
 
-/** Every code there are words for; the parts that own message files add theirs to it. */
+/** Every known message code. Modules that own message files add their codes by declaration merging. */
 // oxlint-disable-next-line typescript/no-empty-object-type -- filled by the parts that own message files
 export interface Messages {}
 export type Code = Extract<keyof Messages, string>;
@@ -23,6 +23,6 @@ export function sentence(code: Code, facts: Readonly<Record<string, Fact>> = {})
 export const languageSchema = z.enum(["en", "zh-CN"]);
 export type Language = z.infer<typeof languageSchema>;
 
-/** Message code to template, flat; the same codes in every language. */
+/** A flat map from message code to template. Every language has the same codes. */
 export const catalogueSchema = z.record(z.string(), z.string());
 export type Catalogue = z.infer<typeof catalogueSchema>;

@@ -1,6 +1,6 @@
 /**
- * The names that cross between the view and the core, apart from their schemas:
- * the preload is loaded by every window and must not carry the schema library.
+ * The names of the IPC requests and events between the renderer and the core. They are separate from their schemas
+ * because every window loads the preload script, which must not bundle the schema library.
  */
 export const requestNames = [
   "about:read",
@@ -93,6 +93,6 @@ export const eventNames = [
 ] as const;
 export type EventName = (typeof eventNames)[number];
 
-/** The two Electron channels everything travels on. */
+/** The two Electron IPC channels that carry all requests and events. */
 export const requestChannel = "evenkeel:request";
 export const eventChannel = "evenkeel:event";

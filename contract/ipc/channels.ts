@@ -60,7 +60,7 @@ function request<T extends z.ZodType, G extends z.ZodType>(
   return { takes, gives };
 }
 
-/** Every question the view may put to the core, with what it takes and what it gives. This is the whole surface. */
+/** Every request that the renderer can send to the core, with its input and output schemas. There is no other API. */
 export const requests = {
   "about:read": request(
     nothing,
@@ -88,7 +88,7 @@ export const requests = {
   "cluster:forget": request(clusterId, nothing),
   "cluster:rename": request(z.object({ clusterId: z.string().max(64), name: clusterNameSchema }).strict(), nothing),
   "settings:read": request(clusterId, z.array(memberSettingsSchema)),
-  /** The same for each of these members. Refused while a recovery of the cluster is not settled. */
+  /** Applies the same change to each listed member. Refused while the cluster has an unresolved recovery. */
   "settings:change": request(
     z
       .object({
@@ -100,7 +100,10 @@ export const requests = {
     z.array(memberSettingsSchema),
   ),
   "certificates:read": request(clusterId, z.array(serviceCertificateSchema)),
-  /** Puts what services show now in the place of what is known; refused unless the name and every fingerprint are what they are said to be. */
+  /**
+   * Replaces the pinned certificates with those that the services present now. Refused unless the typed name and all
+   * fingerprints match.
+   */
   "certificates:accept": request(
     z
       .object({
@@ -123,12 +126,14 @@ export const requests = {
     z.object({ clusterId: z.string().max(64), environment: environmentSchema.nullable() }).strict(),
     nothing,
   ),
-  /** Until when it calls nobody, and why; null: it may call again. */
+  /** Mutes a cluster's alerts until `untilMs`. Null unmutes the cluster. */
   "cluster:mute": request(
     z.object({ clusterId: z.string().max(64), untilMs: z.number().nullable(), reason: z.string().max(2000) }).strict(),
     nothing,
   ),
-  /** Of the last reading; with `atMs` the answer with which a finding of that moment began. */
+  /**
+   * Returns evidence from the last poll or, with `atMs`, the response that first raised a finding active at that time.
+   */
   "evidence:read": request(
     z.object({ clusterId: z.string().max(64), evidenceId: z.string().max(400), atMs: z.number().optional() }).strict(),
     evidenceDetailSchema.nullable(),
@@ -138,22 +143,22 @@ export const requests = {
       .object({
         clusterId: z.string().max(64),
         mostLines: z.number().int().min(1).max(5000),
-        /** Only of these members, and only what came after; left out: the last lines of all. */
+        /** Reads only these members, starting after each cursor. If omitted, the last lines of all members are read. */
         after: z.array(logCursorSchema).max(10_000).optional(),
-        /** With the last lines, those around this moment. */
+        /** Also reads the lines around this time, in addition to the last lines. */
         atMs: z.number().optional(),
       })
       .strict(),
     logsSchema,
   ),
   "history:read": request(historyRequestSchema, historySchema),
-  /** Saves the rows of the charts as CSV, to a file chosen in the desktop's dialog; null if the dialog was closed. */
+  /** Saves the chart data as CSV to a file chosen in the system dialog. Returns null if the dialog was cancelled. */
   "metrics:export": request(
     z.object({ rows: z.array(z.array(z.string().max(1_000).or(z.number())).max(10)).max(50_000) }).strict(),
     z.object({ path: z.string() }).nullable(),
   ),
   "past:read": request(pastRequestSchema, pastSchema),
-  /** All that was known of a cluster at a moment; null where nobody looked. */
+  /** Returns the assessment of a cluster at an earlier time, or null if the cluster was not monitored then. */
   "cluster:then": request(
     z.object({ clusterId: z.string().max(64), atMs: z.number() }).strict(),
     z.object({ assessment: assessmentSchema.nullable(), problem: sentenceSchema.nullable() }),
@@ -161,7 +166,10 @@ export const requests = {
   "fleet:then": request(z.object({ atMs: z.number() }).strict(), z.array(clusterSummarySchema)),
 
   "hosts:list": request(nothing, z.array(knownHostSchema)),
-  /** The file is chosen in the desktop's own dialog, so that a view cannot have any file read; null when it was closed. */
+  /**
+   * The file is chosen in the system dialog so that the renderer cannot read arbitrary files. Returns null if the
+   * dialog was cancelled.
+   */
   "hosts:preview-import": request(
     z
       .object({
@@ -173,7 +181,7 @@ export const requests = {
       .strict(),
     importPreviewSchema.nullable(),
   ),
-  /** Names what was shown, and never carries hosts. */
+  /** Refers to the preview by its ID, so the renderer never supplies host data. */
   "hosts:accept-import": request(z.object({ importId: z.string().max(64) }).strict(), importOutcomeSchema),
   "discovery:start": request(
     z
@@ -209,7 +217,10 @@ export const requests = {
     clusterId,
   ),
   "host-key:read": request(z.object({ login: loginSchema.strict() }).strict(), hostKeysSchema),
-  /** Puts the key a host shows now in the place of the known one; refused unless name and both fingerprints are what they are said to be. */
+  /**
+   * Replaces the known host key with the key that the host presents now. Refused unless the typed name and both
+   * fingerprints match.
+   */
   "host-key:replace": request(
     z
       .object({
@@ -223,7 +234,7 @@ export const requests = {
     hostKeysSchema,
   ),
   "logins:read": request(clusterId, z.array(nodeSchema)),
-  /** Of these hosts of the cluster, in every cluster that has them. Refused while a recovery is under way. */
+  /** Changes the login of the listed hosts in every cluster that uses them. Refused while a recovery is running. */
   "logins:change": request(
     z
       .object({
@@ -235,10 +246,10 @@ export const requests = {
     z.array(nodeSchema),
   ),
   "logins:stopped": request(nothing, z.array(stoppedPasswordSchema)),
-  /** The person's act after which passwords and passphrases are asked for again. */
+  /** Re-enables prompts for passwords and passphrases at the user's request. */
   "logins:ask-again": request(nothing, nothing),
   "secrets:read": request(nothing, keptSecretsSchema),
-  /** Null: all of them. */
+  /** Deletes a saved secret. A null name deletes all saved secrets. */
   "secrets:forget": request(z.object({ name: secretNameSchema.nullable() }).strict(), keptSecretsSchema),
   "question:list": request(nothing, z.array(questionSchema)),
   "question:answer": request(z.object({ questionId: z.string().max(64), answer: answerSchema }).strict(), nothing),
@@ -251,16 +262,19 @@ export const requests = {
         clusterId: z.string().max(64),
         action: z.string().max(120),
         target: z.string().max(255),
-        /** A command of the person's own, run as root on each host while its server is stopped. */
+        /** An operator-supplied command, run as root on each host while its server is stopped. */
         command: z.string().max(4_000).optional(),
       })
       .strict(),
     planAnswerSchema,
   ),
-  /** Of rolling work that ended early: the same for the members that have not had their turn. */
+  /** Plans the remainder of a rolling operation that ended early, for the members not yet processed. */
   "recovery:plan-rest": request(runId, planAnswerSchema),
   "recovery:plan-undo": request(runId, planAnswerSchema),
-  /** The plan is named by id and fingerprint only: the core runs what it planned, never what a view sends. */
+  /**
+   * The plan is identified only by ID and fingerprint, so the core runs its own plan and never commands sent by the
+   * renderer.
+   */
   "recovery:approve": request(
     z
       .object({
@@ -279,97 +293,107 @@ export const requests = {
     runRecordSchema,
   ),
   "recovery:runs": request(clusterId, z.array(runRecordSchema)),
-  /** Why no recovery may be started here, and why the journal may not tell all runs; null where neither is so. */
+  /**
+   * `barred` is why recoveries cannot be started on this computer, and `problem` is why the journal may be incomplete.
+   * Each is null if it does not apply.
+   */
   "recovery:journal": request(
     nothing,
     z.object({ barred: sentenceSchema.nullable(), problem: sentenceSchema.nullable() }),
   ),
   "maintenance:list": request(nothing, z.array(maintenanceSchema)),
-  /** Of a host that is in maintenance already the end and the reason are set anew. */
+  /** If the host is already in maintenance, updates the end time and the reason. */
   "maintenance:begin": request(maintenanceWish, z.array(maintenanceSchema)),
   "maintenance:end": request(z.object({ node: z.string().max(255) }).strict(), z.array(maintenanceSchema)),
-  /** `away`: hands the leading roles of a host over. `back`: what can be done now to make its servers what they were. */
+  /**
+   * `away` moves the leader roles off a host. `back` restores its servers to their previous roles, as far as currently
+   * possible.
+   */
   "maintenance:plan": request(
     z.object({ node: z.string().max(255), way: z.enum(["away", "back"]) }).strict(),
     hostPlanSchema,
   ),
-  /** Answers when it has ended, with why it did not come to its end, or null. After `away` the maintenance begins, for `forMs`. */
+  /**
+   * Resolves when the plan has finished, with the reason for failure or null. After an `away` plan, maintenance starts
+   * and lasts `forMs`.
+   */
   "maintenance:approve": request(
     maintenanceWish.extend({ hostPlanId: z.string().max(64), typed: z.string().max(400) }),
     sentenceSchema.nullable(),
   ),
-  /** What may start by itself, what is about to, and what did. */
+  /** Returns a cluster's automatic recovery policy, scheduled recovery and recent log entries. */
   "automatic:read": request(clusterId, automaticSchema),
-  /** What is about to start, by cluster. */
+  /** Returns the scheduled automatic recoveries by cluster ID. */
   "automatic:upcoming": request(nothing, z.record(z.string(), upcomingSchema)),
-  /** `mode` null: only a person does it. */
+  /** A null `mode` disables this kind of automatic recovery. */
   "automatic:allow": request(
     z
       .object({ clusterId: z.string().max(64), kind: automaticKindSchema, mode: automaticModeSchema.nullable() })
       .strict(),
     automaticSchema,
   ),
-  /** What is about to start does not, until what it answers is over and comes back. */
+  /** Cancels the scheduled recovery until the problem that triggered it clears and recurs. */
   "automatic:stop": request(clusterId, automaticSchema),
 
   "report:export": request(
     z
       .object({
-        /** Null: every cluster, with its first page alone. */
+        /** Null exports every cluster, with only its summary page. */
         clusterId: z.string().max(64).nullable(),
         format: reportFormatSchema,
         language: languageSchema,
-        /** How far back it tells; `last`: from where the last one ended. Left out: a day. */
+        /**
+         * The period that the report covers; `last` starts at the end of the previous report. The default is one day.
+         */
         periodMs: z
           .number()
           .min(60_000)
           .max(400 * 86_400_000)
           .or(z.literal("last"))
           .optional(),
-        /** Names of the cluster, its hosts, addresses and people are replaced, to show it to strangers. */
+        /** Replaces the names of the cluster, hosts, addresses and users, so that the report can be shared. */
         isAnonymous: z.boolean().optional(),
-        /** Of a PDF: adds commands, raw responses and all tables to the summary. The other formats are not affected. */
+        /** Adds commands, raw responses and all tables to a PDF report. Other formats are not affected. */
         hasEvidence: z.boolean().optional(),
-        /** Of a JSON report. Default: 2. */
+        /** The schema version of a JSON report. The default is 2. */
         schemaVersion: z.literal([1, 2]).optional(),
       })
       .strict(),
-    /** Null when the person closed the save dialog. */
+    /** Null if the user cancelled the save dialog. */
     z.object({ path: z.string() }).nullable(),
   ),
-  /** What a person attaches to a report of a fault; null when they closed the save dialog. */
+  /** Saves diagnostics to attach to a bug report. Returns null if the user cancelled the save dialog. */
   "diagnostics:save": request(nothing, z.object({ path: z.string() }).nullable()),
 } as const satisfies Record<RequestName, { takes: z.ZodType; gives: z.ZodType }>;
 
-/** Every thing the core tells the view unasked. */
+/** Every event that the core pushes to the renderer. */
 export const events = {
-  /** Every row, when clusters came, went or were changed by a person. */
+  /** Carries all cluster summaries after a user has added, removed or changed a cluster. */
   "fleet:changed": z.array(clusterSummarySchema),
-  /** The row of one cluster that was read; who shows more of it asks for that. */
-  /** A channel started or stopped failing, or gave alerts up. */
+  /** An alert channel started or stopped failing, or dropped alerts. */
   "alerts:changed": channelStatusSchema,
   "cluster:changed": clusterSummarySchema,
   "run:changed": runRecordSchema,
-  /** What is about to start by itself on this cluster; null: nothing any more. */
+  /** Carries the current list of hosts in maintenance. */
   "maintenance:changed": z.array(maintenanceSchema),
   "automatic:changed": z.object({ clusterId: z.string(), upcoming: upcomingSchema.nullable() }),
   "question:raised": questionSchema,
   "question:settled": z.object({ questionId: z.string() }),
-  /** What a person chose to keep was right and is not kept: why. */
+  /** A secret that the user chose to save was correct but could not be saved. The payload is the reason. */
   "secret:not-kept": sentenceSchema,
   "discovery:progress": discoveryProgressSchema,
   "preferences:changed": preferencesSchema,
   "damage:changed": z.array(damageSchema),
-  /** What a person is called for; the shell has the desktop show it. */
+  /** An alarm that the Electron main process shows as a system notification. */
   "alarm:raised": z.object({
     clusterId: z.string(),
     kind: z.enum(["critical", "over", "by-itself"]),
-    /** What was to be done by itself failed, or cannot be put on record. */
+    /** Set if an automatic recovery failed or could not be logged. */
     isUrgent: z.boolean().optional(),
     title: z.string(),
     body: z.string(),
   }),
-  /** How many clusters need a person, with the words of the icon beside the desktop's clock. */
+  /** The number of clusters that need attention, with the labels for the tray icon. */
   "attention:changed": z.object({
     level: levelSchema,
     count: z.number(),
@@ -377,7 +401,7 @@ export const events = {
     open: z.string(),
     quit: z.string(),
   }),
-  /** The person clicked on a notification of this cluster. */
+  /** The user clicked a notification about this cluster. */
   "cluster:wanted": z.object({ clusterId: z.string() }),
   "menu:chosen": z.object({ item: z.enum(["back", "forward", "fleet", "find", "settings", "keys"]) }),
   "core:state": z.object({ state: z.enum(["running", "stopped"]) }),
@@ -388,7 +412,10 @@ export type Takes<N extends RequestName> = z.input<(typeof requests)[N]["takes"]
 export type Gives<N extends RequestName> = z.output<(typeof requests)[N]["gives"]>;
 export type EventPayload<N extends EventName> = z.output<(typeof events)[N]>;
 
-/** Electron carries only an error's message, so an answer says itself whether it is one. `sentence` is for people. */
+/**
+ * Electron IPC preserves only an error's message, so failures are returned as values. `sentence` is the message for the
+ * user.
+ */
 export const failureSchema = z.object({
   ok: z.literal(false),
   kind: z.enum(["argument-refused", "not-found", "refused", "unavailable", "internal"]),

@@ -5,18 +5,18 @@ import type { Plan, RecoveryOffer } from "../model/recovery";
 import { sentence, type Sentence } from "../i18n/message";
 import { handsOver } from "./topology-of";
 
-/** A recovery that answers a finding: on whom, or why not now. */
+/** A recovery suggested for a finding, with its target and anything that blocks it. */
 export interface Act {
   readonly action: string;
   readonly risk: RecoveryOffer["risk"];
   readonly target: string | null;
-  /** Why it cannot be done now; empty where it can. */
+  /** The reasons why the recovery cannot run now; empty if it can. */
   readonly objections: readonly Sentence[];
 }
 
 /**
- * What helps against a finding, what can be done now first; an engine lists its best target first. A doubt is answered by nothing
- * that changes a cluster.
+ * Lists the recoveries that resolve a finding, unblocked ones first. Each engine lists its best target first. An
+ * unconfirmed finding gets no suggestions, because recoveries change the cluster.
  */
 export function actsFor(
   finding: Finding,
@@ -43,8 +43,9 @@ const mostPossible = 3;
 const mostImpossible = 2;
 
 /**
- * The few of `actsFor` that a person chooses from; the page of recoveries has them all. What may lose data does not stand beside a safer way for
- * the same server, and while something can be done, only those barred ways are named that answer the finding itself.
+ * Picks the few suggestions to show next to a finding; the Recoveries page lists them all. An action that may lose data
+ * is hidden if a safer one exists for the same server. If any action is available, blocked actions are shown only if
+ * they resolve the finding itself.
  */
 export function choiceFor(
   finding: Finding,
@@ -67,21 +68,24 @@ export function choiceFor(
   ];
 }
 
-/** A way that nobody here could take, such as one for standbys where none has stopped, is no way that is barred now. */
+/**
+ * Returns false if the recovery applies to no member, such as starting a standby when none is stopped. Such a recovery
+ * is irrelevant, not blocked.
+ */
 function hasSomebody({ targets, objections }: RecoveryOffer): boolean {
   return targets.length > 0 || objections.some(({ code }) => code !== "recovery/nobody-to-act-on");
 }
 
 type Target = RecoveryOffer["targets"][number];
 
-/** The target that concerns the finding's subject; undefined if the recovery has none. */
+/** Returns the target that matches the finding's subject, or undefined if the recovery has none. */
 function chooseTarget(offer: RecoveryOffer, finding: Finding, findings: readonly Finding[]): Target | undefined {
   const { action, risk, targets } = offer;
   const pick = (some: readonly Target[]): Target | undefined =>
     some.find(({ objections }) => objections.length === 0) ?? some[0];
   if (finding.subject.kind === "cluster" || finding.subject.kind === "node") return pick(targets);
   const own = pick(findOwnTargets(offer, finding));
-  // Any other target is a guess. That is never made if data may be lost, or if it could fail over another shard.
+  // Any other target would be a guess. Never guess if data may be lost or if another shard could be failed over.
   if (own !== undefined || risk === "R3" || (handsOver(action) && finding.subject.kind === "object")) return own;
   const ofOthers = new Set(
     findings.flatMap(({ code, subject }) =>
@@ -100,9 +104,9 @@ function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: 
     // Two servers may each have a replication slot of the same name.
     ({ target }) => target === `${object} (${member})`,
     ({ target }) => target === object,
-    // A table is acted on with its keyspace: `shop.orders`.
+    // Recoveries target a whole keyspace, so the table `shop.orders` matches the target `shop`.
     ({ target }) => object?.startsWith(`${target}.`) === true,
-    // A leader with a problem is helped by handing its role to another member.
+    // If the leader has the problem, choose a target that takes over its role.
     ({ relieves }) => handsOver(action) && relieves === member,
     ({ target }) => handsOver(action) && replicas.includes(target),
     ({ target }) => target.split(", ").includes(member),
@@ -110,7 +114,10 @@ function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: 
   return tests.map((test) => targets.filter(test)).find(({ length }) => length > 0) ?? [];
 }
 
-/** Pure. What the readings since a plan was made have against it; its approval reads anew, whatever they say. */
+/**
+ * Returns the blockers that have appeared since a plan was made. Approval re-reads the cluster regardless of this
+ * result.
+ */
 export function objectionsSince(
   { action, target, madeAt, undoes }: Pick<Plan, "action" | "target" | "madeAt" | "undoes">,
   { takenAt, recoveries }: Pick<Assessment, "takenAt" | "recoveries">,

@@ -3,7 +3,7 @@ import type { Figure } from "../model/figure";
 
 export interface BalanceLimits {
   readonly mean: number;
-  /** Null on a side without a limit. */
+  /** The lower and upper limit; null if that side has no limit. */
   readonly low: number | null;
   readonly high: number | null;
 }
@@ -14,7 +14,10 @@ export function readNumber(figure: Figure | undefined): number | null {
     : null;
 }
 
-/** The mean and the allowed range of a measure. Null if a share is missing, because the mean of the rest would mislead. */
+/**
+ * Computes the mean and the allowed range of a measure. Returns null if a member's share is missing, because the mean
+ * of the rest would be misleading.
+ */
 export function computeLimits({ shares, tolerance, limits }: Balance): BalanceLimits | null {
   if (limits !== undefined) return limits;
   const values = shares.flatMap(({ amount }) => readNumber(amount) ?? []);
@@ -23,7 +26,10 @@ export function computeLimits({ shares, tolerance, limits }: Balance): BalanceLi
   return { mean, low: null, high: tolerance === null ? null : mean * tolerance };
 }
 
-/** The members outside the limits, farthest first. Empty unless the engine calls the measure skewed. */
+/**
+ * Returns the members outside the limits, farthest first. The lists are empty unless the engine reports the measure as
+ * skewed.
+ */
 export function findOutliers(balance: Balance): { readonly above: string[]; readonly below: string[] } {
   const limits = balance.verdict === "skewed" ? computeLimits(balance) : null;
   const sorted = balance.shares

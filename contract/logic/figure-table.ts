@@ -1,12 +1,15 @@
 import type { NamedFigure } from "../model/health";
 
-/** Rows that have the same figures, in the order of the figures of the first. */
+/** Rows that have the same metrics. The columns follow the order of the first row's metrics. */
 export interface FigureTable<Row> {
   readonly names: readonly string[];
   readonly rows: readonly Row[];
 }
 
-/** A table for each kind of row: a sentinel has other figures than a data server, and none of them is missing where it has no meaning. */
+/**
+ * Builds one table per kind of row. For example, a Sentinel has different metrics from a data server, and a shared
+ * table would show them as missing.
+ */
 export function figureTables<Row extends { readonly figures: readonly NamedFigure[] }>(
   rows: readonly Row[],
 ): readonly FigureTable<Row>[] {

@@ -2,7 +2,10 @@ import type { Finding } from "../model/health";
 import { bySeverity } from "./level";
 import type { Sentence } from "../i18n/message";
 
-/** What is told of itself, the worst first; the rest stands under what explains it. Of findings that explain one another the first is told. */
+/**
+ * Returns the findings that no other finding explains, worst first. If findings explain each other in a cycle, the
+ * first of them is returned.
+ */
 export function worstFirst(findings: readonly Finding[]): readonly Finding[] {
   const shown = findings.filter((one) => one.explainedBy === null);
   const told = new Set(shown.flatMap((one) => [one, ...explainedBy(one, findings)]));
@@ -17,24 +20,25 @@ export function worstFirst(findings: readonly Finding[]): readonly Finding[] {
 }
 
 /**
- * The doubt that may be an outage, where something is wrong for certain beside it: a primary's host that lost its power shows as no more than
- * standbys that receive nothing. With nothing certain it is more likely this desktop that is cut off.
+ * Returns an unconfirmed finding that may be an outage, but only if a confirmed degraded finding also exists. A primary
+ * whose host lost power shows up only as standbys that receive nothing. With no confirmed finding, it is more likely
+ * that this computer has lost its connection.
  */
 export function fearedAmong(findings: readonly Finding[]): Finding | undefined {
   return findings.some(({ level }) => level === "degraded") ? findings.find((one) => one.mayBeCritical) : undefined;
 }
 
-/** What stands under a finding: what it explains, what that explains in turn, and so on. */
+/** Returns all findings that a finding explains, directly or indirectly. */
 export function explainedBy(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
   const reached = new Set([finding]);
-  // A set gives what is added to it while it is walked, and nothing twice.
+  // Iterating a Set also visits items added during the iteration, each only once.
   for (const above of reached) for (const one of findings) if (standsRightUnder(one, above)) reached.add(one);
   return findings.filter((one) => one !== finding && reached.has(one));
 }
 
 /**
- * What stands under a finding, in the order in which it was seen. One reading tells no order: there a server that is gone comes before what
- * the others make of it.
+ * Returns the consequences of a finding in the order in which they were first seen. Within one poll, a stopped server
+ * comes before its effects on other servers.
  */
 export function chainUnder(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
   const place = ({ code, subject, explainedBy: above }: Finding): number => {
@@ -47,14 +51,17 @@ export function chainUnder(finding: Finding, findings: readonly Finding[]): read
   );
 }
 
-/** Of several hosts that are not reached, each has its own members: the way to them is named by the host, whatever cut the asking. */
+/**
+ * If several hosts are unreachable, a member's finding belongs under its own host. The reason names that host, even if
+ * the errors differ.
+ */
 function standsRightUnder(one: Finding, { code, reason, subject }: Finding): boolean {
   if (one.explainedBy !== code) return false;
   if (reason === undefined || JSON.stringify(one.reason) === JSON.stringify(reason)) return true;
   return subject.kind === "node" && one.reason?.facts["node"] === subject.node;
 }
 
-/** The members that are proven to be stopped, hung or dead. */
+/** Lists the members that are confirmed to be stopped, hung or dead. */
 export function listDownMembers(findings: readonly Finding[]): readonly string[] {
   const names = findings.flatMap(({ code, level, subject }) =>
     level !== "unknown" && subject.kind === "member" && /(?:(?<!Gossip)Stopped|Hung|Dead)$/.test(code)
@@ -66,17 +73,23 @@ export function listDownMembers(findings: readonly Finding[]): readonly string[]
 
 const seenOnce = "assess/seen-once";
 
-/** One look may be wrong: what turned critical in the last one is no verdict yet, and the next one is under way. */
+/**
+ * Returns true if a finding became critical in the last poll and is not yet confirmed. A single poll can be wrong, so a
+ * second one follows at once.
+ */
 export function isSeenOnce({ reason }: Pick<Finding, "reason">): boolean {
   return reason?.code === `${seenOnce}.reason`;
 }
 
-/** A process runs and left one question unanswered: the next look tells whether it hangs, as far as that can be told. */
+/** Returns true if a running process has failed to respond once. The next poll may show whether it is hung. */
 function isSilentOnce({ reason }: Finding): boolean {
   return reason?.code.endsWith("/silent.once") === true;
 }
 
-/** Whether another look right away may settle what the last one left in doubt; a silence that two looks did not explain, a third will not. */
+/**
+ * Returns true if polling again immediately could confirm or clear a finding. A timeout that two polls did not explain
+ * is not retried a third time.
+ */
 export function wantsAnotherLook(findings: readonly Finding[], before: readonly Finding[]): boolean {
   const silentBefore = new Set(before.filter(isSilentOnce).map(({ subject }) => JSON.stringify(subject)));
   return findings.some(
@@ -85,8 +98,8 @@ export function wantsAnotherLook(findings: readonly Finding[], before: readonly 
 }
 
 /**
- * What is said of a finding. One that cannot be told has words of its own where the same could also be certain: they claim nothing, and
- * their remedy changes no cluster.
+ * Returns the title, meaning or remedy message of a finding. An unconfirmed finding uses its `.doubt` variant if there
+ * is one; that text asserts nothing, and its remedy does not change the cluster.
  */
 export function saidOf(
   finding: Finding,

@@ -4,27 +4,30 @@ import { bySeverity, isStale, levelOf } from "./level";
 import type { Risk } from "../model/recovery";
 import { sentence, type Sentence } from "../i18n/message";
 
-/** What the stop of one host would mean for one cluster that has servers there. */
+/** The impact of stopping one host on one cluster that has servers on that host. */
 export interface HostStop {
   readonly clusterId: string;
   readonly name: string;
   readonly engine: string;
-  /** Its servers on that host, with what would follow of each, the worst first. */
+  /** The cluster's servers on the host, each with the impact of stopping it, worst first. */
   readonly members: readonly {
     readonly member: string;
     readonly level: Level;
     readonly outcome: Sentence;
   }[];
-  /** The worst of them. */
+  /** The worst level among `members`. */
   readonly level: Level;
-  /** What hands the leading roles of these servers over before they are stopped, one for each role. */
+  /** The recoveries that move leader roles off these servers before the stop, one per role. */
   readonly first: readonly { readonly action: string; readonly target: string; readonly risk: Risk }[];
 }
 
-/** The answer in one word: `after` what hands its roles over, `watch` where somebody would have to act at once. */
+/**
+ * Whether a host can be stopped. `after`: only after its leader roles have been moved. `watch`: an operator would have
+ * to intervene immediately.
+ */
 export type Verdict = "ok" | "after" | "watch" | "unknown" | "critical";
 
-/** Pure. By the cluster that would fare worst. */
+/** Returns the verdict for the cluster that would be affected most. */
 export function verdictOf(stops: readonly HostStop[]): Verdict {
   const level = levelOf(stops);
   if (level === "critical" || level === "unknown") return level;
@@ -32,7 +35,10 @@ export function verdictOf(stops: readonly HostStop[]): Verdict {
   return stops.some(({ first }) => first.length > 0) ? "after" : "ok";
 }
 
-/** Pure. Of every cluster with a server on this host, what its stop would mean, the worst first. Old readings foretell nothing. */
+/**
+ * Returns the impact of stopping a host on every cluster that has a server there, worst first. If an assessment is
+ * stale, the impact is unknown.
+ */
 export function ifHostStops(assessments: readonly Assessment[], node: string, nowMs: number): readonly HostStop[] {
   return assessments
     .filter(({ members }) => members.some((one) => one.node === node))
@@ -70,7 +76,7 @@ function ofMember(assessment: Assessment, { member, role }: MemberView, isShared
     : { level: "unknown", outcome: sentence("assess/stop.unknown") };
 }
 
-/** To another host, if one can take over; an engine lists its best target first. */
+/** Finds a recovery that moves the member's leader role to another host. Each engine lists its best target first. */
 function handOver(assessment: Assessment, member: string, own: readonly MemberView[]): HostStop["first"] {
   const stays = new Set(own.map((one) => one.member));
   stays.delete(member);

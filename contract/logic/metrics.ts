@@ -11,7 +11,7 @@ export interface MetricLine {
   readonly figure: Figure;
 }
 
-/** One quantity with a stored history, such as replication lag, and its lines. */
+/** A quantity with stored history, such as replication lag, and its chart lines. */
 export interface Metric {
   readonly id: string;
   /** Message codes that make up its label. */
@@ -19,7 +19,7 @@ export interface Metric {
   readonly group: "cluster" | "servers" | "hosts" | "balance";
   readonly unit: Unit;
   readonly lines: readonly MetricLine[];
-  /** The lowest limit among its lines, or null. */
+  /** The lowest limit among the metric's lines, or null. */
   readonly limit: number | null;
 }
 
@@ -79,7 +79,7 @@ export function listMetrics(assessment: Assessment): readonly Metric[] {
   ];
 }
 
-/** The figure that holds the limit of another, by their names within any engine. */
+/** Maps a metric's short name to the name of the metric that contains its limit. This applies to all engines. */
 const limitNames: Readonly<Record<string, string>> = {
   connections: "connectionLimit",
   usedMemory: "memoryLimit",
@@ -94,7 +94,9 @@ const lagLabels: Readonly<Record<string, string>> = {
   lagTime: "report/metric.lag-time",
 };
 
-/** A missing figure has no unit. These are needed most while their server is down, so their units are given here. */
+/**
+ * A missing value has no unit. These metrics matter most while their server is down, so their units are listed here.
+ */
 const knownUnits: Readonly<Record<string, Unit>> = {
   "kafka/figure.messages": "per-second",
   "kafka/figure.data": "bytes",

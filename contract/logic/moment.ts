@@ -1,19 +1,19 @@
 import type { Finding, Level } from "../model/health";
 import type { Episode, Past } from "../model/past";
 
-/** What this desktop knew of a cluster at one moment. */
+/** What Evenkeel knew about a cluster at a point in time. */
 export interface Moment {
-  /** Null where nobody looked: nothing is known of it then. */
+  /** Null if the cluster was not monitored at that time. */
   readonly level: Level | null;
-  /** With the facts each began with. */
+  /** The active findings, each with the parameters that it had when it was first raised. */
   readonly findings: readonly Finding[];
-  /** By member; who is not here had no role that could be read. */
+  /** Roles by member. A member is absent if its role could not be read. */
   readonly roles: ReadonlyMap<string, string>;
 }
 
-/** Pure. Nothing that was learned later is in it. */
+/** Returns the state of a cluster at `atMs`, without any information that was learned later. */
 export function momentOf({ episodes, watched }: Pick<Past, "episodes" | "watched">, atMs: number): Moment {
-  // Between two readings of a watch that goes on what was read last is what is known.
+  // While monitoring continues, the last reading remains valid until the next one.
   const goesOn = episodes.some((one) => one.end === "lasts" && wasSo(one, atMs));
   const wasWatched = goesOn || watched.some(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs);
   const told = wasWatched ? episodes.filter((one) => wasSo(one, atMs)).map((one) => one.told) : [];
@@ -24,7 +24,10 @@ export function momentOf({ episodes, watched }: Pick<Past, "episodes" | "watched
   };
 }
 
-/** An end that was seen is the first reading without it; any other is the last one with it, and what lasts is so until it is read otherwise. */
+/**
+ * If the end was observed, `untilMs` is the first poll without the event and is excluded. Otherwise it is the last poll
+ * with the event and is included. An ongoing episode has no end.
+ */
 function wasSo({ fromMs, untilMs, end }: Episode, atMs: number): boolean {
   return fromMs <= atMs && (end === "lasts" || (end === "over" ? atMs < untilMs : atMs <= untilMs));
 }

@@ -1,40 +1,46 @@
-/** The last word of a name, as in `PGPASSWORD`, `db_password`, `AWS_SECRET_ACCESS_KEY`; what goes on after it, as in `password_encryption`, is another. */
+/**
+ * Matches names that end in a secret word, such as `PGPASSWORD`, `db_password` and `AWS_SECRET_ACCESS_KEY`, but not
+ * `password_encryption`.
+ */
 const named = String.raw`(?<![\w-])[\w-]{0,64}?(?:password|(?<!no)passwd|passphrase|(?<![a-z])pass|secret|token|(?:api|access|secret)[_-]?key|scram_(?:client|server)_key)`;
 
 /**
- * A value as connection strings of libpq, shells, JSON, YAML and redis.conf write it: `'it\'s'`, `''doubled within a literal''`, `'it''s'`, `'it'\''s'`,
- * `"a\"b"`, `\"in JSON within JSON\"`, or what goes on to the next space. A quote right before a letter ends nothing: who wrote it had another
- * way to escape it, and too much is better taken out than too little.
+ * Matches a value as written in libpq connection strings, shells, JSON, YAML and redis.conf: `'it\'s'`, `''doubled
+ * within a literal''`, `'it''s'`, `'it'\''s'`, `"a\"b"`, `\"in JSON within JSON\"`, or unquoted text up to the next
+ * space. A quote directly before a letter does not end the value, because it may be escaped in some other way and
+ * removing too much is safer than removing too little.
  */
 const value = String.raw`(?:''(?:\\.|''(?=\w)|'(?!')|[^'\\])*(?:''|$)|'(?:\\.|''|'(?=\w)|[^'\\])*(?:'|$)(?:\\''(?:''|'(?=\w)|[^'])*(?:'|$))*|\\"(?:(?!\\").)*(?:\\"|$)|"(?:\\.|"(?=\w)|[^"\\])*(?:"|$)|(?:\\.|[^\s'"\\])(?:\\.|[^\s"\\])*)`;
 
-/** Forms in which secrets turn up in answers of hosts; what follows the name is taken out. */
+/** Patterns of secrets in host output. The text after the name is removed. */
 const secretForms: readonly RegExp[] = [
   /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
-  // A plain scalar of YAML may have spaces, and ends with its line or before a comment.
+  // A plain YAML scalar may contain spaces and ends at the end of the line or at a comment.
   new RegExp(String.raw`(^[ \t-]*${named}:[ \t]+)(?![ \t'"|>&*!{[])(?:(?! #)[^\n])+`, "gim"),
   new RegExp(String.raw`(${named}\\?["']?\s*[=:]\s*)${value}`, "gi"),
   // `ALTER ROLE rep PASSWORD 'x'`, as a server logs it.
   new RegExp(String.raw`(\b(?:password|identified by)\s+)(?=['"])${value}`, "gi"),
-  // `requirepass foobared` of redis.conf, and the pair CONFIG GET answers.
+  // `requirepass foobared` in redis.conf, and the name/value pair that CONFIG GET returns.
   new RegExp(String.raw`(\b(?:requirepass|masterauth|tls-(?:client-)?key-file-pass)["']?[\s,=:]+)${value}`, "gi"),
   new RegExp(String.raw`(\b(?:auth-pass\s+\S+|sentinel-pass)\s+)${value}`, "gi"),
   new RegExp(String.raw`(\bredis-cli\b[^\n]{0,500}?\s(?:-a|--pass)\s+)${value}`, "g"),
-  // An ACL of Redis: `user app on >secret ~* +@all`.
+  // A Redis ACL rule, such as `user app on >secret ~* +@all`.
   /((?:^|\n)[ \t]*user [^\s]{1,200} (?:[^\s>]{1,200} ){0,50}>)[^\s]+/g,
   /(\b[a-z][a-z0-9+.-]{1,20}:\/\/[^\s:@/'"]{0,200}:)[^\s/"]+(?=@)/gi,
   /(\b(?:(?:proxy-)?authorization|(?:set-)?cookie)["']?[ \t]*[:=][ \t]*)[^\r\n]+/gi,
 ];
 
-/** What one of the forms needs; most texts have none of it. */
+/** A cheap pre-check: text that does not match this pattern is not searched for secrets. */
 const hint = /pass|redis-cli|secret|token|key|auth|cookie|:\/\/|\s>\S/i;
 
-/** A text with every secret it shows replaced by a mark, so that a reader sees that something stood there. */
+/** Replaces every secret in a text with a marker, so that the reader can see that something was removed. */
 export function redact(text: string): string {
   return hint.test(text) ? redactWithin(text, deepestLiteral) : text;
 }
 
-/** A connection string stands in a setting, the setting in a file of it, the file in an answer of JSON. */
+/**
+ * Literals can be nested: a connection string inside a setting, inside a configuration file, inside a JSON response.
+ */
 const deepestLiteral = 4;
 
 function redactWithin(text: string, depth: number): string {
@@ -46,8 +52,9 @@ function redactWithin(text: string, depth: number): string {
 }
 
 /**
- * What stands in a literal is read as its own text, free of the quoting around it: a quote within a password is written in another way at each
- * level. A literal that shows no secret stays as it was. One without an end was cut short.
+ * Unquotes each string literal and redacts its content separately, because a quote inside a password is escaped
+ * differently at each nesting level. A literal without secrets is unchanged. An unterminated literal is treated as
+ * truncated.
  */
 function redactLiterals(text: string, depth: number): string {
   return text
@@ -70,12 +77,12 @@ function unquoted(literal: string): string | null {
   try {
     return String(JSON.parse(closed));
   } catch {
-    // Quotes of something else; what is between them is read where it stands.
+    // This is not a JSON string, so its content is redacted in place with the surrounding text.
     return null;
   }
 }
 
-/** The same for every text within a value. */
+/** Redacts every string inside a value, recursively. */
 export function redactAll<T>(value: T): T;
 export function redactAll(value: unknown): unknown {
   if (typeof value === "string") return redact(value);

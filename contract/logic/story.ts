@@ -5,12 +5,12 @@ import type { Episode, Past, Stretch, Told } from "../model/past";
 import type { RunRecord } from "../model/recovery";
 import { isLeading } from "./topology-of";
 
-/** A finding from its first beginning to its last end: what goes for a moment and comes back was never over. */
+/** A finding from its first occurrence to its last. If it clears briefly and returns, it still counts as one span. */
 export interface Course extends Stretch {
-  /** As it was at its worst. */
+  /** The finding at its most severe level. */
   readonly finding: Finding;
   readonly end: Episode["end"];
-  /** How often it began. */
+  /** How many times the finding was raised during the span. */
   readonly times: number;
 }
 
@@ -19,28 +19,34 @@ export interface Takeover {
   readonly fromMs: number;
   readonly member: string;
   readonly role: string;
-  /** Who led before, and for how long nobody did; null where that cannot be told, as with several at once. */
+  /**
+   * The previous leader and the time without a leader. Null if this cannot be determined, for example if several
+   * leaders stopped at once.
+   */
   readonly before: { readonly member: string; readonly gapMs: number } | null;
-  /** Where nobody watched it happen: since when. It was at some time between this and `fromMs`. */
+  /**
+   * If the takeover was not observed, the time at which monitoring stopped. The takeover happened between this time and
+   * `fromMs`.
+   */
   readonly unwatchedFromMs?: number;
 }
 
-/** An explained line of a log. */
+/** A log line that matches a known pattern. */
 export type Logged = Extract<Told, { kind: "log" }> & { readonly fromMs: number };
 
-/** Something that happened at a moment. */
+/** An event on a cluster's timeline. */
 export type Happening =
   | ({ readonly kind: "finding" } & Course)
-  /** This member took the leading role over. */
+  /** A member took over the leader role. */
   | Takeover
   | Logged
   | { readonly kind: "run"; readonly fromMs: number; readonly run: RunRecord };
 
 const joinMs = 60_000;
-/** A doubt that goes by itself is no event: one slow answer makes one. */
+/** Unconfirmed findings shorter than this are left off the timeline, because a single slow response can cause one. */
 const doubtMs = 60_000;
 
-/** Pure. Findings by their beginning, each with its whole course. */
+/** Merges the episodes of each finding into spans, sorted by start time. */
 export function coursesOf({ episodes }: Pick<Past, "episodes">): readonly Course[] {
   const courses = new Map<string, Course[]>();
   for (const { told, ...episode } of episodes) {
@@ -67,7 +73,10 @@ function joined(one: Course, next: Course): Course {
   };
 }
 
-/** Pure. What a person would tell of a time, in its order: what was found, who took over, what was done. What follows from something else is left to it. */
+/**
+ * Builds the chronological timeline of findings, takeovers, recovery runs and logged problems. Findings that another
+ * finding explains are omitted.
+ */
 export function happeningsOf(past: Pick<Past, "episodes">, runs: readonly RunRecord[]): readonly Happening[] {
   const courses = coursesOf(past);
   const toldApart = toldOfThemselves(courses);
@@ -81,7 +90,7 @@ export function happeningsOf(past: Pick<Past, "episodes">, runs: readonly RunRec
   );
 }
 
-/** Pure. In the order in which they were written. */
+/** Returns the stored log lines in the order in which they were written. */
 export function loggedIn({ episodes }: Pick<Past, "episodes">): readonly Logged[] {
   return episodes
     .flatMap(({ told }) => (told.kind === "log" ? [{ ...told, fromMs: told.atMs }] : []))
@@ -90,7 +99,7 @@ export function loggedIn({ episodes }: Pick<Past, "episodes">): readonly Logged[
 
 const repeatedMs = 10 * 60_000;
 
-/** What all members write, again and again, is told where it began. */
+/** Returns logged problems. A line that keeps repeating, on any member, is reported only at its first occurrence. */
 function troublesLogged(past: Pick<Past, "episodes">): readonly Logged[] {
   const lastAt = new Map<string, number>();
   return loggedIn(past).filter(({ code, level, fromMs }) => {
@@ -100,7 +109,10 @@ function troublesLogged(past: Pick<Past, "episodes">): readonly Logged[] {
   });
 }
 
-/** Of findings that explain one another the first is told; thousands may have come and gone, of a few kinds. */
+/**
+ * Returns the codes of findings that must be shown although another finding explains them, as in a cycle. Only one
+ * finding per code is examined, because there may be thousands.
+ */
 function toldOfThemselves(courses: readonly Course[]): ReadonlySet<string> {
   const kinds = new Map<string, Finding>();
   for (const { finding } of courses)
@@ -108,12 +120,12 @@ function toldOfThemselves(courses: readonly Course[]): ReadonlySet<string> {
   return new Set(worstFirst([...kinds.values()]).flatMap((one) => (one.explainedBy === null ? [] : [one.code])));
 }
 
-/** Who lost the lead longer before than this was followed by somebody else. */
+/** A leader that lost its role longer ago than this is not considered the direct predecessor. */
 const longestGapMs = 60 * 60_000;
-/** Two members may be read one after the other. */
+/** Allows for two members being read at slightly different times. */
 const playMs = 15_000;
 
-/** Of the last times in which each member led, the one that ended shortly before a moment; none where several did. */
+/** Finds the member whose leadership ended shortly before `atMs`. Returns null if there is none or more than one. */
 function ledBefore(
   leads: ReadonlyMap<string, Episode>,
   atMs: number,
@@ -127,7 +139,10 @@ function ledBefore(
   return { member: only[0], gapMs: Math.max(0, atMs - only[1].untilMs) };
 }
 
-/** Roles that were only not read for a while, as that of another shard's master: the next that was seen is the same. */
+/**
+ * Finds role episodes that ended only because the member could not be read for a while: its next observed role is the
+ * same.
+ */
 function resumedIn(episodes: readonly Episode[]): ReadonlySet<Episode> {
   const last = new Map<string, { readonly episode: Episode; readonly role: string }>();
   const resumed = new Set<Episode>();
@@ -141,10 +156,10 @@ function resumedIn(episodes: readonly Episode[]): ReadonlySet<Episode> {
   return resumed;
 }
 
-/** Pure. Who was seen in another role before, and leads from here on. */
+/** Lists the times at which a member changed from another role to a leader role. */
 export function takeovers({ episodes }: Pick<Past, "episodes">): readonly Takeover[] {
   const roles = new Map<string, Episode & { readonly role: string }>();
-  /** Of those that nobody has followed yet. */
+  /** The last leadership episode of each member that has no successor yet. */
   const leads = new Map<string, Episode>();
   const resumed = resumedIn(episodes);
   return episodes.flatMap((episode): readonly Takeover[] => {
@@ -172,7 +187,7 @@ export function takeovers({ episodes }: Pick<Past, "episodes">): readonly Takeov
   });
 }
 
-/** How much a happening weighs where there is no room for all. */
+/** Returns the level used to prioritize an event when not all events can be shown. */
 export function levelOfHappening(happening: Happening): Level {
   if (happening.kind === "finding") return happening.finding.level;
   if (happening.kind === "log") return happening.level;

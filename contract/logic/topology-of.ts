@@ -10,12 +10,12 @@ const columnOf = {
   lag: /\.(?:lagBytes|lag|behind)$/,
 };
 
-/** Pure. Whether a member of this role is the one that others copy from, or that takes the writes. */
+/** Returns true if a member with this role accepts writes or is the replication source. */
 export function isLeading(role: string): boolean {
   return leading.test(role);
 }
 
-/** Pure. Whether a recovery gives the leading role to its target. */
+/** Returns true if a recovery gives the leader role to its target. */
 export function handsOver(action: string): boolean {
   return /\/(?:failover|switchover|forced-failover|takeover|move-leader)$/.test(action);
 }
@@ -23,8 +23,8 @@ export function handsOver(action: string): boolean {
 type Told = Pick<Assessment, "members" | "consistency" | "recoveries" | "drawing">;
 
 /**
- * Pure. The parts that an engine draws, and of all other members the links that its tables tell: a table of members with the one that each copies
- * from, or with how far each is behind the one that leads. Members that nothing links stand alone.
+ * Builds the replication topology. The engine's own groups come first. Other members are linked using a table that
+ * lists each member's upstream or its lag behind the leader. Members without links each form their own group.
  */
 export function topologyOf(assessment: Told): Topology {
   const { parts = [], figures = [] } = assessment.drawing ?? {};
@@ -73,7 +73,7 @@ function linkOf(table: FactTable, at: number): readonly Link[] {
   if (row === undefined || from?.state !== "known") return [];
   const link = cellOf(table, row, columnOf.link);
   const isUp = link?.state === "known" && /(?:^streaming|\.up)$/.test(String(link.value));
-  // A standby without a receiver receives nothing; one that could not be read tells nothing.
+  // A standby without a WAL receiver is disconnected. If the standby could not be read, the link state is unknown.
   const isCut = link?.state === "known" ? !isUp : link?.state === "missing" && /no-receiver$/.test(link.reason.code);
   return [
     {
@@ -94,7 +94,10 @@ function soleLeader({ members }: Told): string | null {
   return leaders.length === 1 ? (leaders[0]?.member ?? null) : null;
 }
 
-/** Whom the leading role could be handed to now, the best of each list first; an engine lists its best first. */
+/**
+ * Returns the members that could take over a leader role now. With a single leader, only the best candidate is
+ * returned; engines list it first.
+ */
 function successorsIn({ recoveries, members }: Told): ReadonlySet<string> {
   const offers = recoveries.filter(({ action, objections }) => handsOver(action) && objections.length === 0);
   const leaders = new Set(
@@ -106,7 +109,7 @@ function successorsIn({ recoveries, members }: Told): ReadonlySet<string> {
   return new Set(leaders.size > 1 ? possible : possible.slice(0, 1));
 }
 
-/** Members that links join, each group in the order of the members. */
+/** Groups members that are connected by links, preserving their order. */
 function connected(members: readonly string[], links: readonly Link[]): readonly (readonly string[])[] {
   const groupOf = new Map(members.map((member) => [member, member]));
   for (const { from, to } of links) {

@@ -1,13 +1,16 @@
 import type { RunRecord } from "../model/recovery";
 
-/** How far work from member to member has come, over all runs that went on from one another. */
+/** The progress of a rolling operation, including the earlier runs that it resumed. */
 export interface Turns {
-  /** Every step of their turn was seen to take effect. */
+  /** The members for which every step succeeded. */
   readonly done: readonly string[];
   readonly left: readonly string[];
 }
 
-/** Pure. Where a run ended after some members had their turn and before all had; null for any other run. */
+/**
+ * Returns the progress of a rolling run that ended after some but not all members were processed; null for any other
+ * run.
+ */
 export function turnsLeftBy({ rolling, steps, endedAt }: RunRecord): Turns | null {
   if (rolling === undefined || endedAt === null) return null;
   const membersOf = (some: typeof steps): readonly string[] => [

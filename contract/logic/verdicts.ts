@@ -9,21 +9,21 @@ import { bySeverity, levelOf } from "./level";
 import { sentence, type Sentence } from "../i18n/message";
 import { ageStatus, type Status } from "../model/status";
 
-/** The one statement that opens the Balance or Consistency view. */
+/** The summary shown at the top of the Balance or Consistency view. */
 export interface Verdict {
   readonly level: Level;
-  /** A finding is worded by `wordVerdict`, because its wording depends on the catalogue. */
+  /** If this is a finding, `wordVerdict` turns it into a message, because the text depends on the catalogue. */
   readonly headline: Sentence | Finding;
   readonly details: readonly Sentence[];
   /** The findings of this aspect, worst first. */
   readonly findings: readonly Finding[];
-  /** A recovery that helps and can run now. */
+  /** A suggested recovery that can run now. */
   readonly action: { readonly action: string; readonly target: string } | null;
 }
 
 type Assessed = Pick<Assessment, "level" | "members" | "findings" | "balances" | "consistency" | "recoveries">;
 
-/** The status of a cluster when it was read. */
+/** Returns the status of a cluster at the time of its last poll. */
 export function assessStatus(assessment: Assessed): Status {
   return {
     health: assessment.level,
@@ -132,7 +132,7 @@ function findImbalance(balance: Balance, { recoveries }: Assessed): readonly Con
 }
 
 function findUnreadShares({ measure, shares, verdict }: Balance): readonly Concern[] {
-  // A rate has no value until the second poll. Without a limit, that value could not change the verdict.
+  // A rate has no value until the second poll. If the measure has no limit, that value cannot change the verdict.
   const unread = shares.flatMap(({ member, amount }) =>
     amount.state === "missing" && !(verdict === "no-goal" && amount.reason.code.endsWith("needs-two-readings"))
       ? [{ member, reason: amount.reason }]
@@ -155,7 +155,7 @@ function findUnreadShares({ measure, shares, verdict }: Balance): readonly Conce
 
 export function judgeConsistency(assessment: Assessed): Verdict {
   const { witnesses, tables, maps, states = [] } = assessment.consistency;
-  // A server that is known to be down explains why its value is missing, and has a recovery.
+  // Include the findings of servers that are known to be down, because they explain missing values and have a recovery.
   const silent = new Set(
     witnesses.flatMap((table) => table.witnesses.flatMap(({ member, agrees }) => (agrees === null ? [member] : []))),
   );
@@ -170,7 +170,7 @@ export function judgeConsistency(assessment: Assessed): Verdict {
   const counts = states.flatMap((one) => one.counts.map((count) => ({ ...count, of: one.of })));
   const concerns: readonly Concern[] = [
     ...findings.map((finding) => describeFinding(finding, assessment)),
-    // The counts also cover what no rule reports, such as the replicas of a host in maintenance.
+    // The counts also cover problems that no rule reports, such as the replicas on a host in maintenance.
     ...counts.flatMap(({ of, state, level, count }): readonly Concern[] => {
       const what = `report/data.${of}`;
       if (count.state === "missing") return [unknown(sentence("report/verdict.partly-read", { what }))];
@@ -204,13 +204,13 @@ function selectFindings({ findings }: Assessed, names: RegExp): readonly Finding
   return findings.filter(({ code }) => names.test(code)).toSorted((one, other) => bySeverity(one.level, other.level));
 }
 
-/** A finding without a recovery of its own is helped by the recovery of its cause. */
+/** If a finding has no recovery of its own, the recovery for its cause is suggested. */
 function describeFinding(finding: Finding, { findings, recoveries }: Assessed): Concern {
   return {
     level: finding.level,
     headline: finding,
     details: finding.reason === undefined ? [] : [finding.reason],
-    // Only the leading concern is asked, which matters with thousands of findings.
+    // This is a getter so that it runs only for the top concern, which matters if there are thousands of findings.
     get action() {
       if (finding.level === "unknown") return null;
       const causes = findings.filter(({ code }) => code === finding.explainedBy);
@@ -222,7 +222,10 @@ function describeFinding(finding: Finding, { findings, recoveries }: Assessed): 
   };
 }
 
-/** The level is the worst of all concerns. A certain problem leads even if a doubt outranks it, and the doubt follows it. */
+/**
+ * The level is the worst of all concerns. A confirmed problem is the headline even if an unconfirmed one ranks higher;
+ * the latter then goes into the details.
+ */
 function conclude(
   concerns: readonly Concern[],
   findings: readonly Finding[],

@@ -3,24 +3,24 @@ import type { RunRecord } from "../model/recovery";
 import { coursesOf, loggedIn, takeovers, type Happening, type Logged, type Takeover } from "./story";
 import { isLeading } from "./topology-of";
 
-/** Why a cluster failed over, as far as it was kept. */
+/** The reasons for a failover, as far as the event history records them. */
 export interface WhyTakeover {
-  /** What was found, written and done around it, of each kind the first, in its order. */
+  /** The findings, log lines and runs leading up to the takeover, in time order, with only the first of each kind. */
   readonly steps: readonly Happening[];
-  /** The first line in which another member than the old leader misses somebody; null where no log tells. */
+  /** The first log line in which a member other than the old leader detects the loss; null if no log shows it. */
   readonly noticed: Logged | null;
-  /** Whether a recovery of this desktop was under way. */
+  /** Whether a recovery started from this computer was running. */
   readonly isFromHere: boolean;
 }
 
-/** A cause lies before the reading that showed its effect, and a large fleet is read minutes apart. */
+/** A cause precedes the poll that shows its effect, and polls of a large fleet can be minutes apart. */
 const beforeMs = 5 * 60_000;
-/** A run may be over before the next reading shows what it did. */
+/** A run may finish before the next poll shows its effect. */
 const readWithinMs = 60_000;
-/** A server may write what it did after it was seen to have done it. */
+/** A server may log an action after a poll has already observed it. */
 export const writtenWithinMs = 5_000;
 
-/** Pure. What explains an earlier takeover does not explain this one. */
+/** Collects the events that explain a takeover, excluding those that belong to an earlier takeover. */
 export function whyTakeover(takeover: Takeover, past: Pick<Past, "episodes">, runs: readonly RunRecord[]): WhyTakeover {
   const untilMs = takeover.fromMs;
   const endedMs = takeover.unwatchedFromMs ?? untilMs - (takeover.before?.gapMs ?? 0);
@@ -49,7 +49,10 @@ export function whyTakeover(takeover: Takeover, past: Pick<Past, "episodes">, ru
   };
 }
 
-/** The same line is written of a follower that was restarted minutes before: one near the end of the old leader goes first. */
+/**
+ * Prefers a line close to the time at which the old leader stopped, because the restart of a follower minutes earlier
+ * produces the same line.
+ */
 function whoNoticed(takeover: Takeover, past: Pick<Past, "episodes">, afterMs: number, endedMs: number): Logged | null {
   const old = takeover.before?.member;
   const lines = loggedIn(past).filter(

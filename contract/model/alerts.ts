@@ -15,7 +15,7 @@ export const channelKinds = [
 export const channelKindSchema = z.enum(channelKinds);
 export type ChannelKind = z.infer<typeof channelKindSchema>;
 
-/** The levels at which a channel can start, most severe first. */
+/** The levels that a channel can use as its minimum, most severe first. */
 export const alertLevels = ["critical", "degraded", "unknown", "watch"] as const;
 export const alertLevelSchema = z.enum(alertLevels);
 export type AlertLevel = z.infer<typeof alertLevelSchema>;
@@ -25,10 +25,10 @@ export const secretFields = ["url", "key", "proxy"] as const;
 export const secretFieldSchema = z.enum(secretFields);
 export type SecretField = z.infer<typeof secretFieldSchema>;
 
-/** Stands for a value that is in the operating system's key storage. */
+/** Placeholder for a secret that is saved in the operating system's key storage. */
 export const inKeyStorage = "key-storage";
 
-/** Which secrets each kind needs. A proxy is always optional. */
+/** The secrets that each kind of channel needs. A proxy is always optional. */
 export const channelNeeds: Readonly<Record<ChannelKind, Record<"url" | "key", "required" | "optional" | "unused">>> = {
   webhook: { url: "required", key: "optional" },
   email: { url: "required", key: "unused" },
@@ -43,8 +43,9 @@ export const channelNeeds: Readonly<Record<ChannelKind, Record<"url" | "key", "r
 export const channelNameSchema = z.string().regex(/^[\p{L}\p{N}][\p{L}\p{N} ._-]{0,63}$/u);
 
 /**
- * `env:NAME`, `file:/path`, `credential:NAME` (systemd), `key-storage`, or a URL that holds no secret. In a request to save a channel it may
- * also be the secret itself, which then moves to the key storage. Empty if not set.
+ * The source of a secret: `env:NAME`, `file:/path`, `credential:NAME` (systemd), `key-storage`, or a URL that contains
+ * no secret. A request to save a channel may pass the secret itself, which is then moved to the key storage. Empty if
+ * not set.
  */
 const secretSourceSchema = z.string().max(4096);
 
@@ -58,12 +59,12 @@ export const channelSchema = z.object({
   from: z.string().max(320),
   to: z.array(z.string().max(320)).max(100),
   minLevel: alertLevelSchema,
-  /** Empty for all. */
+  /** The clusters that this channel covers; empty means all clusters. */
   clusterIds: z.array(z.string().max(64)).max(10_000),
-  /** Empty for all. */
+  /** The environments that this channel covers; empty means all environments. */
   environments: z.array(environmentSchema),
   ignoresQuietHours: z.boolean(),
-  /** 0 for no heartbeat. */
+  /** The interval between heartbeat messages; 0 disables them. */
   heartbeatMinutes: z.number().int().min(0).max(10_080),
 });
 export type Channel = z.infer<typeof channelSchema>;
@@ -87,9 +88,9 @@ export const channelStatusSchema = z.object({
   channel: channelSchema,
   queuedCount: z.number(),
   lastDeliveredAt: z.number().nullable(),
-  /** Why the last attempt failed; null if it succeeded or there was none. */
+  /** Why the last delivery attempt failed; null if it succeeded or none was made. */
   failure: deliveryFailureSchema.nullable(),
-  /** Alerts that were given up, newest first. */
+  /** Alerts that could not be delivered and were dropped, newest first. */
   dropped: z.array(deliveryFailureSchema.extend({ title: z.string(), count: z.number() })),
 });
 export type ChannelStatus = z.infer<typeof channelStatusSchema>;

@@ -11,40 +11,44 @@ import { statusSchema } from "./status";
 import { ifGoneSchema, toleranceSchema } from "./tolerance";
 import { drawingSchema } from "./topology";
 
-/** All that is known of one cluster after one cycle. Views, reports and the command line are drawn from this alone. */
+/**
+ * Everything known about one cluster after a polling cycle. It is the only input of the views, reports and CLI output.
+ */
 export const assessmentSchema = z.object({
   clusterId: z.string(),
   name: z.string(),
   engine: z.string(),
-  /** Counts from 1 since the core started. */
+  /** The number of the polling cycle, counted from 1 since the core process started. */
   cycle: z.number(),
   takenAt: z.number(),
   tookMs: z.number(),
-  /** After this age the view must say stale and offer no recovery. */
+  /** Once the assessment is older than this, the UI must mark it as stale and offer no recovery. */
   staleAfterMs: z.number(),
   level: levelSchema,
-  /** How many findings could not be told; shown beside the level so that neither hides the other. */
+  /** The number of findings with level unknown. It is shown next to the level so that neither hides the other. */
   unknowns: z.number(),
   nodes: z.array(nodeViewSchema),
   members: z.array(memberViewSchema),
   findings: z.array(findingSchema),
-  /** What is found of hosts that somebody works on, and of their servers: it counts for no level and calls nobody. */
+  /** Findings about hosts in maintenance and their servers. They do not affect the level or trigger alerts. */
   setAside: z.array(findingSchema).default([]),
   balances: z.array(balanceSchema),
   consistency: consistencySchema,
   tolerances: z.array(toleranceSchema),
-  /** Of each server that works now and whose end can be foretold. */
+  /** The predicted impact of losing each running server, if it can be predicted. */
   ifGone: z.array(ifGoneSchema),
-  /** The same of servers that share their host with others of the cluster, which end with it. */
+  /** The predicted impact of losing the whole host, for servers that share a host with other members of the cluster. */
   ifHostGone: z.array(ifGoneSchema),
   recoveries: z.array(recoveryOfferSchema),
-  /** Left out by an engine whose tables tell all that is drawn. */
+  /** Extra data for the topology diagram; omitted if the engine's tables already contain everything that is drawn. */
   drawing: drawingSchema.optional(),
   evidence: z.array(evidenceSchema),
 });
 export type Assessment = z.infer<typeof assessmentSchema>;
 
-/** One row of the fleet page; `assessment` figures are absent until the first cycle is over. */
+/**
+ * One row of the fleet page. Values taken from the assessment are absent until the first polling cycle has finished.
+ */
 export const clusterSummarySchema = z.object({
   clusterId: z.string(),
   name: z.string(),
@@ -52,14 +56,17 @@ export const clusterSummarySchema = z.object({
   environment: environmentSchema.nullable(),
   memberCount: z.number(),
   reachableNodeCount: z.number().nullable(),
-  /** Its hosts, by name. */
+  /** The names of the cluster's hosts. */
   nodes: z.array(z.string()),
-  /** Each host with the roles of this cluster's servers on it; absent before the first reading. A value that was not read is null. */
+  /**
+   * Each host with the roles of this cluster's servers on it; absent before the first poll. A value that could not be
+   * read is null.
+   */
   hosts: z
     .array(
       z.object({
         node: z.string(),
-        /** Of the host and those servers. */
+        /** The worst level of the host and its servers. */
         level: levelSchema,
         roles: z.array(z.string()),
         cpu: z.number().nullable(),
@@ -70,26 +77,26 @@ export const clusterSummarySchema = z.object({
     )
     .optional(),
   level: levelSchema,
-  /** Health, balance and consistency when the cluster was read; absent before that. */
+  /** The health, balance and consistency status at the last poll; absent before the first poll. */
   status: statusSchema.optional(),
   unknowns: z.number(),
   worstFinding: findingSchema.nullable(),
-  /** What follows from the worst finding, the first few. */
+  /** The first few findings that are caused by the worst finding. */
   consequences: z.array(findingSchema),
-  /** What else is found, the worst few. */
+  /** The most severe of the remaining findings. */
   otherFindings: z.array(findingSchema),
-  /** What can be done now against the worst finding; null where nothing can. */
+  /** A recovery that can run now to resolve the worst finding; null if there is none. */
   act: z.object({ action: z.string(), target: z.string() }).nullable(),
-  /** How many more may fail before something is lost; null where it is not known. */
+  /** How many more members can fail before service or data is lost; null if unknown. */
   tolerates: z.number().nullable(),
-  /** Members whose place nobody could take now, the first few. */
+  /** The first few members that have no failover candidate. */
   withoutSuccessor: z.array(z.string()),
   takenAt: z.number().nullable(),
   staleAfterMs: z.number(),
   /** The recoveries that may start automatically; absent if none was ever allowed. */
   automatic: allowedSchema.optional(),
   openRunId: z.string().nullable(),
-  /** Null where it may call people; it ends by itself. */
+  /** The active mute, which expires automatically; null if alerts are enabled. */
   mute: muteSchema.nullable(),
 });
 export type ClusterSummary = z.infer<typeof clusterSummarySchema>;

@@ -2,35 +2,35 @@ import { z } from "zod";
 import { findingCodeSchema } from "./health";
 import { sentenceSchema } from "../i18n/message";
 
-/** What a cluster may be helped with by itself, what loses nothing first. */
+/** The kinds of automatic recovery. Kinds that cannot lose data come first. */
 export const automaticKinds = ["fence", "start", "rejoin", "fail-over"] as const;
 export const automaticKindSchema = z.enum(automaticKinds);
 export type AutomaticKind = z.infer<typeof automaticKindSchema>;
 
-/** `dry-run` only writes down what would have been done. */
+/** `dry-run` only logs what would have been done. */
 export const automaticModes = ["dry-run", "on"] as const;
 export const automaticModeSchema = z.enum(automaticModes);
 
-/** What a person allowed of one cluster; what is left out only a person does. */
+/** The automatic recoveries that the operator enabled for one cluster. Kinds that are not listed run only manually. */
 export const allowedSchema = z.partialRecord(automaticKindSchema, automaticModeSchema);
 export type Allowed = z.infer<typeof allowedSchema>;
 
-/** Of a recovery that may start by itself: of what kind it is, and what it then answers. */
+/** The kind of a recovery that can start automatically, and the findings that trigger it. */
 export const startsByItselfSchema = z.object({ kind: automaticKindSchema, answers: z.array(findingCodeSchema) });
 
-/** What is about to be done by itself, unless a person stops it or it is over before. */
+/** An automatic recovery that will start unless the operator cancels it or the problem clears first. */
 export const upcomingSchema = z.object({
   action: z.string(),
   target: z.string(),
   mode: automaticModeSchema,
-  /** Desktop wall clock. */
+  /** The start time, by this computer's clock. */
   startsAt: z.number(),
-  /** Why it waits, however late it is; null where nothing is in the way. */
+  /** Why the recovery is being held back, even past its start time; null if nothing blocks it. */
   heldBy: sentenceSchema.nullable(),
 });
 export type Upcoming = z.infer<typeof upcomingSchema>;
 
-/** One line of the record of what was done by itself, or was not, and why. */
+/** One entry of the automatic recovery log, which records what ran, what did not, and why. */
 export const automaticRecordSchema = z.object({
   at: z.number(),
   clusterId: z.string(),
@@ -38,8 +38,8 @@ export const automaticRecordSchema = z.object({
   action: z.string(),
   target: z.string(),
   /**
-   * `announced` -> `began`, or `would` in a dry run; `held` and `refused` say why not yet; `over`: it was no longer needed; `stopped`: a person
-   * said no.
+   * `announced` is followed by `began`, or by `would` in a dry run. `held` and `refused`: the recovery could not start
+   * yet. `over`: it was no longer needed. `stopped`: the operator cancelled it.
    */
   what: z.enum(["announced", "began", "would", "held", "refused", "over", "stopped"]),
   reason: sentenceSchema.nullable(),
@@ -49,7 +49,7 @@ export type AutomaticRecord = z.infer<typeof automaticRecordSchema>;
 export const automaticSchema = z.object({
   allowed: allowedSchema,
   upcoming: upcomingSchema.nullable(),
-  /** Newest first, the last of them. */
+  /** The most recent log entries, newest first. */
   records: z.array(automaticRecordSchema),
 });
 export type Automatic = z.infer<typeof automaticSchema>;

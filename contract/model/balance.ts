@@ -1,7 +1,10 @@
 import { z } from "zod";
 import { figureSchema, unitSchema } from "./figure";
 
-/** How the shares would be evened out: data to look at, carried out only by the recovery it names. */
+/**
+ * A preview of the moves that would rebalance a measure. The moves are carried out only by the recovery named in
+ * `action`.
+ */
 export const balancePlanSchema = z.object({
   moves: z.array(
     z.object({
@@ -13,22 +16,25 @@ export const balancePlanSchema = z.object({
       bytes: figureSchema,
     }),
   ),
-  /** Greatest share over mean, now and after all moves. */
+  /** The ratio of the largest share to the mean, before and after all moves. */
   skewBefore: z.number(),
   skewAfter: z.number(),
-  /** The recovery that carries it out, and the target to name to it. */
+  /** The recovery that carries out the plan, and the target to pass to it. */
   action: z.string(),
   target: z.string(),
 });
 export type BalancePlan = z.infer<typeof balancePlanSchema>;
 
 export const balanceSchema = z.object({
-  /** Message code of what is shared out, for example `postgresql/balance.connections`. */
+  /** Message code of the resource that is distributed across members, for example `postgresql/balance.connections`. */
   measure: z.string(),
   unit: unitSchema,
-  /** `must`: a breach is a finding. `better`: a breach is advice. `shown`: the engine has no goal for it. */
+  /**
+   * `must`: exceeding the tolerance raises a finding. `better`: it only produces advice. `shown`: the measure is
+   * informational.
+   */
   goal: z.enum(["must", "better", "shown"]),
-  /** Largest allowed ratio of the greatest share to the mean; null where there is no goal. */
+  /** The largest allowed ratio of the largest share to the mean; null if the measure has no goal. */
   tolerance: z.number().nullable(),
   shares: z.array(
     z.object({
@@ -36,11 +42,11 @@ export const balanceSchema = z.object({
       amount: figureSchema,
       /** The rack or other failure domain of the member. */
       group: z.string().optional(),
-      /** The share after the plan has run, if the moves alone do not give it. */
+      /** The share after the plan has run; set only if it cannot be computed from the moves. */
       after: z.number().optional(),
     }),
   ),
-  /** Given if the engine's rule is not `tolerance` times the plain mean of the shares. */
+  /** Explicit limits, set if the engine's rule is not `tolerance` times the mean of the shares. */
   limits: z.object({ mean: z.number(), low: z.number().nullable(), high: z.number().nullable() }).optional(),
   /** The used fraction of each disk, for the servers whose disks are least even. */
   disks: z
@@ -51,10 +57,10 @@ export const balanceSchema = z.object({
       }),
     )
     .optional(),
-  /** Greatest share over mean; missing when a share is missing or there is nothing to share out. */
+  /** The ratio of the largest share to the mean; missing if a share is missing or there is nothing to distribute. */
   skew: figureSchema,
   verdict: z.enum(["balanced", "skewed", "unknown", "no-goal"]),
-  /** Null where nothing needs to move or nothing can be said. */
+  /** The rebalancing plan; null if nothing needs to move or no plan can be computed. */
   plan: balancePlanSchema.nullable(),
 });
 export type Balance = z.infer<typeof balanceSchema>;

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { sentenceSchema } from "../i18n/message";
 
-/** What a service shows of itself when TLS begins. */
+/** The certificate that a service presents in the TLS handshake. */
 export const certificateSchema = z.object({
   /** SHA-256, as `openssl x509 -fingerprint -sha256` prints it: `3F:0A:…`. */
   fingerprint: z.string(),
@@ -13,32 +13,38 @@ export const certificateSchema = z.object({
 });
 export type Certificate = z.infer<typeof certificateSchema>;
 
-/** A service as certificates are filed under it: as the node reaches it, `127.0.0.1:6379`. */
+/**
+ * The key under which a service's certificate is stored. `target` is the address as seen from the node, such as
+ * `127.0.0.1:6379`.
+ */
 export const servicePlaceSchema = z.object({ node: z.string(), service: z.string(), target: z.string() });
 export type ServicePlace = z.infer<typeof servicePlaceSchema>;
 
 export const knownCertificateSchema = servicePlaceSchema.extend({
   certificate: certificateSchema,
-  /** Desktop wall clock when it became the known one. */
+  /** When the certificate was pinned, by this computer's clock. */
   knownSince: z.number(),
 });
 export type KnownCertificate = z.infer<typeof knownCertificateSchema>;
 
-/** A service of a cluster that is asked over TLS: what is known of it, and what it shows now. Nothing is trusted by being shown. */
+/**
+ * The pinned certificate of a TLS service and the certificate that it presents now. A presented certificate is not
+ * automatically trusted.
+ */
 export const serviceCertificateSchema = servicePlaceSchema.extend({
   member: z.string(),
   known: certificateSchema.nullable(),
   presented: certificateSchema.nullable(),
-  /** Why it shows none now. */
+  /** Why no certificate could be fetched from the service. */
   problem: sentenceSchema.nullable(),
 });
 export type ServiceCertificate = z.infer<typeof serviceCertificateSchema>;
 
-/** One line of the record of certificates: the first one of a service, and what a person put in the place of a known one. */
+/** One entry of the certificate log: a service's first certificate, or a replacement that an operator accepted. */
 export const certificateRecordSchema = servicePlaceSchema.extend({
   at: z.number(),
   operator: z.string(),
-  /** Null at first sight. */
+  /** Null if this is the first certificate seen for the service. */
   oldFingerprint: z.string().nullable(),
   newFingerprint: z.string(),
   reason: z.string(),

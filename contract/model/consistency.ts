@@ -3,36 +3,39 @@ import { evidenceIdSchema, figureSchema, unitSchema } from "./figure";
 import { levelSchema } from "./health";
 import { sentenceSchema } from "../i18n/message";
 
-/** The same claims as each member tells them. Members that contradict one another make the verdict `broken`. */
+/** One value as reported by each member. The verdict is `broken` if members contradict each other. */
 export const witnessTableSchema = z.object({
-  /** Message code of the question, for example `postgresql/claim.primary`. */
+  /** Message code of the compared value, for example `postgresql/claim.primary`. */
   claim: z.string(),
   verdict: z.enum(["holds", "broken", "unknown"]),
   witnesses: z.array(z.object({ member: z.string(), says: figureSchema, agrees: z.boolean().nullable() })),
 });
 export type WitnessTable = z.infer<typeof witnessTableSchema>;
 
-/** A table of like things (replicas with their lag, slots, transactions in doubt); an empty one is a statement too. */
+/**
+ * A table of similar items, such as replicas with their lag, slots or in-doubt transactions. An empty table means that
+ * none exist.
+ */
 export const factTableSchema = z.object({
-  /** Message code of the heading; `<name>.empty` says what an empty table means. */
+  /** Message code of the heading. The message `<name>.empty` explains an empty table. */
   name: z.string(),
   columns: z.array(z.object({ name: z.string(), unit: unitSchema })),
   rows: z.array(z.object({ subject: z.string(), cells: z.array(figureSchema) })),
-  /** False when a reading that would list rows is missing: the table may then lack some. */
+  /** False if a required reading is missing, in which case the table may lack rows. */
   complete: z.boolean(),
   evidence: z.array(evidenceIdSchema),
 });
 export type FactTable = z.infer<typeof factTableSchema>;
 
-/** A fixed number of slots shared out among owners, as a ring or slot map has them. */
+/** A fixed number of slots distributed among owners, as in a token ring or hash slot map. */
 export const slotMapSchema = z.object({
   /** Message code of the heading. */
   name: z.string(),
   slotCount: z.number(),
-  /** The slots have no meaning of their own: they are parts of a ring of tokens, and shown as shares of the whole. */
+  /** Set if the slots are only segments of a token ring. They are then shown as shares of the whole ring. */
   isShare: z.literal(true).optional(),
   owners: z.array(z.object({ owner: z.string(), ranges: z.array(z.object({ from: z.number(), to: z.number() })) })),
-  /** Slots about which something is to be said; both ends belong to the range. */
+  /** Slot ranges in a special state. Both ends of a range are inclusive. */
   marks: z.array(
     z.object({
       from: z.number(),
@@ -41,9 +44,9 @@ export const slotMapSchema = z.object({
       says: sentenceSchema,
     }),
   ),
-  /** What would move when an owner joins or leaves. */
+  /** The number of slots that would move if an owner joined or left. */
   whatIf: z.array(z.object({ change: sentenceSchema, slotCount: z.number() })),
-  /** False when a reading that the map is made from is missing. */
+  /** False if a reading needed to build the map is missing. */
   complete: z.boolean(),
   evidence: z.array(evidenceIdSchema),
 });
@@ -62,7 +65,7 @@ export const partitionStates = ["offline", "below-min-isr", "under-replicated", 
 export const partitionMapSchema = z.object({
   /** `states` has one character per partition: its position in `partitionStates`, or `-` if it was not listed. */
   topics: z.array(z.object({ topic: z.string(), states: z.string() })),
-  /** Of a large cluster, only the worst partitions. */
+  /** Partition details. For a large cluster, only the worst partitions are included. */
   details: z.array(
     z.object({
       topic: z.string(),

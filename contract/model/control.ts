@@ -6,32 +6,35 @@ const variableSchema = z.string().regex(/^[A-Za-z_]\w*$/);
 
 export const unitSchema = z.object({
   unit: z.string(),
-  /** The account whose user manager has the unit. Absent for a system unit. */
+  /** The account whose systemd user manager runs the unit. Absent for a system unit. */
   user: z.object({ account: z.string(), uid: z.number().int() }).optional(),
   /** The unit stays active after its process exits (`RemainAfterExit`), so `systemctl start` would do nothing. */
   remainsActive: z.literal(true).optional(),
 });
 export type Unit = z.infer<typeof unitSchema>;
 
-/** The surroundings in which a process was started, for starting it the same way. */
+/** The context in which a process was started, recorded so that it can be restarted the same way. */
 const launchShape = {
-  /** Empty if it could not be read. */
+  /** Empty if the working directory could not be read. */
   workingDirectory: z.string(),
-  /** Server-related variables that hold no secret. Absent in controls that earlier releases stored. */
+  /** Server-related environment variables that contain no secret. Absent in settings stored by earlier releases. */
   environment: z.record(variableSchema, z.string()).optional(),
-  /** Names of variables that are not stored. A stop passes their values to the next start on the host. */
+  /**
+   * Names of environment variables whose values are not stored. The stop command leaves their values on the host for
+   * the next start.
+   */
   withheld: z.array(variableSchema).readonly().optional(),
-  /** The withheld variables that the server needs. */
+  /** The variables in `withheld` that the server needs in order to start. */
   required: z.array(variableSchema).readonly().optional(),
-  /** A secret was removed from the arguments, so they cannot be run. */
+  /** Set if a secret was removed from the arguments, so they cannot be used to start the process. */
   isRedacted: z.literal(true).optional(),
   /** Files that the account must be able to read before the process is stopped. */
   files: wordsSchema.optional(),
   /** Fragments of the command line that identify the process. */
   match: wordsSchema.optional(),
-  /** As in /proc/PID/comm. */
+  /** The process name, as in /proc/PID/comm. */
   processName: z.string().optional(),
-  /** Another process of the same program ran on the host. */
+  /** Set if another process of the same program was running on the host. */
   hasTwin: z.literal(true).optional(),
   outputFile: z.string().optional(),
   umask: z.string().optional(),
@@ -46,7 +49,7 @@ export const containerSchema = z.object({
   id: z.string(),
   name: z.string(),
   image: z.string(),
-  /** The account that runs the runtime's commands; empty for the login itself. */
+  /** The account that runs the container runtime's commands; empty for the SSH login user. */
   runAs: z.string(),
   /** The owner's uid under a rootless runtime. */
   ownerUid: z.number().int().optional(),
@@ -63,7 +66,7 @@ export const containerSchema = z.object({
   /** Fragments of /proc/PID/mountinfo that identify the container after it was recreated under another ID. */
   mountMarks: wordsSchema,
   networkMode: z.string(),
-  /** Empty on the host's network. */
+  /** The container's IP address; empty if it uses the host network. */
   address: z.string(),
   ports: z.array(z.object({ port: z.number(), host: z.string(), hostPort: z.number() })).readonly(),
 });
@@ -96,12 +99,12 @@ const managedSchema = z.object({ kind: z.literal("managed"), manager: managerSch
 export const serviceControlSchema = z.union([
   directSchema,
   managedSchema,
-  // Entered by the operator. `found` still identifies the process, its container and its logs.
+  // Stop and start commands entered by the operator. `found` still identifies the process, its container and its logs.
   z.object({
     kind: z.literal("commands"),
     stop: z.string(),
     start: z.string(),
-    /** Empty for the default account. */
+    /** The account that runs the commands; empty for the default account. */
     runAs: z.string(),
     found: z.union([directSchema, managedSchema]).nullable(),
   }),

@@ -1,7 +1,10 @@
 import { z } from "zod";
 import { sentenceSchema } from "../i18n/message";
 
-/** What a figure counts. `ratio` is 0 to 1; `instant` and `duration` are milliseconds, instants since the Unix epoch. */
+/**
+ * The unit of a metric. `ratio` is 0 to 1, `duration` is milliseconds, and `instant` is milliseconds since the Unix
+ * epoch.
+ */
 export const unitSchema = z.enum([
   "text",
   "flag",
@@ -15,13 +18,13 @@ export const unitSchema = z.enum([
 ]);
 export type Unit = z.infer<typeof unitSchema>;
 
-/** Names one reading of one cycle: `<node>/<member>/<probe>`. */
+/** Identifies one reading within a polling cycle: `<node>/<member>/<probe>`. */
 export const evidenceIdSchema = z.string();
 export type EvidenceId = z.infer<typeof evidenceIdSchema>;
 
 /**
- * One shown value and where it comes from. A value that is not known is `missing` with the reason; it never becomes zero,
- * an empty text or a green light. `none` was read: there is nothing of the kind, such as the lag of a primary.
+ * A displayed value and its source. An unknown value is `missing` with a reason; it is never shown as zero, empty text
+ * or healthy. `none` means that the value does not apply, such as the replication lag of a primary.
  */
 export const figureSchema = z.discriminatedUnion("state", [
   z.object({
@@ -35,20 +38,22 @@ export const figureSchema = z.discriminatedUnion("state", [
 ]);
 export type Figure = z.infer<typeof figureSchema>;
 
-/** What stands behind a figure or finding, without the raw answer; that is asked for by its id when a person looks. */
+/**
+ * The query behind a metric or finding. The raw response is not included; it is fetched by ID when the user opens it.
+ */
 export const evidenceSchema = z.object({
   id: evidenceIdSchema,
   node: z.string(),
-  /** The command, call or statement, byte for byte as it was sent. */
+  /** The command, call or statement, exactly as it was sent. */
   ask: z.string(),
   outcome: z.enum(["value", "not-there", "failed"]),
-  /** Desktop wall clock, milliseconds since the Unix epoch, when the answer was whole. */
+  /** When the response was complete, in milliseconds since the Unix epoch by this computer's clock. */
   takenAt: z.number(),
   tookMs: z.number(),
   rawBytes: z.number(),
 });
 export type Evidence = z.infer<typeof evidenceSchema>;
 
-/** An evidence with its raw answer, as received, cut at a cap that `rawBytes` tells of. */
+/** Evidence with its raw response. A long response is truncated; `rawBytes` is its size. */
 export const evidenceDetailSchema = evidenceSchema.extend({ raw: z.string(), problem: sentenceSchema.nullable() });
 export type EvidenceDetail = z.infer<typeof evidenceDetailSchema>;

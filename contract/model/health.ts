@@ -2,11 +2,14 @@ import { z } from "zod";
 import { evidenceIdSchema, figureSchema, unitSchema } from "./figure";
 import { factSchema, sentenceSchema } from "../i18n/message";
 
-/** `unknown` is not between good and bad: something that would tell could not be read. It is never shown green. */
+/**
+ * `unknown` is not a level between good and bad; it means that required data could not be read. It is never shown in
+ * green.
+ */
 export const levelSchema = z.enum(["ok", "watch", "degraded", "critical", "unknown"]);
 export type Level = z.infer<typeof levelSchema>;
 
-/** `<engine>/<WhatIsSeen>`, for example `postgresql/NoPrimary`. */
+/** A finding code has the form `<engine>/<Problem>`, for example `postgresql/NoPrimary`. */
 export const findingCodeSchema = z.custom<`${string}/${string}`>(
   (value) => typeof value === "string" && value.includes("/"),
 );
@@ -16,7 +19,7 @@ export const subjectSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("cluster") }),
   z.object({ kind: z.literal("node"), node: z.string() }),
   z.object({ kind: z.literal("member"), member: z.string() }),
-  /** A thing inside the cluster: a slot, a transaction, a partition. */
+  /** An object inside the cluster, such as a slot, a transaction or a partition. */
   z.object({ kind: z.literal("object"), object: z.string(), member: z.string() }),
 ]);
 export type Subject = z.infer<typeof subjectSchema>;
@@ -26,27 +29,30 @@ export const findingSchema = z.object({
   level: levelSchema.exclude(["ok"]),
   subject: subjectSchema,
   facts: z.record(z.string(), factSchema),
-  /** Present on a finding of level unknown: why it cannot be told. */
+  /** Why the finding cannot be confirmed; present if its level is unknown. */
   reason: sentenceSchema.optional(),
-  /** On a doubt that would be critical if it were certain, such as whether anybody takes writes. */
+  /** Set on an unconfirmed finding that would be critical if confirmed, such as no server accepting writes. */
   mayBeCritical: z.literal(true).optional(),
   evidence: z.array(evidenceIdSchema),
-  /** Desktop wall clock when this finding was first seen on this subject without a gap since. */
+  /** When the current, uninterrupted occurrence of this finding started, by this computer's clock. */
   firstSeenAt: z.number(),
-  /** The code of the finding that explains this one; the view folds this one under it. */
+  /** The code of the finding that causes this one. The UI nests this finding under its cause. */
   explainedBy: findingCodeSchema.nullable(),
 });
 export type Finding = z.infer<typeof findingSchema>;
 
-/** Of a finding so many answers are shown, and kept with the past. */
+/** The maximum number of responses that are shown for a finding and stored in the event history. */
 export const mostEvidence = 6;
 
-/** Whether a node answers this desktop. Unreachable from here is not down. */
+/** Whether a node can be reached from this computer. An unreachable node is not necessarily down. */
 export const reachabilitySchema = z.discriminatedUnion("state", [
   z.object({
     state: z.literal("reachable"),
     roundTripMs: z.number(),
-    /** When a certificate that logged in on the way ceases to be valid, desktop wall clock; null where none did, or it is not told, as in older recordings. */
+    /**
+     * When the SSH certificate used on the route to the node expires, by this computer's clock. Null if no certificate
+     * was used or the expiry is unknown, as in older recordings.
+     */
     certifiedUntil: z.number().nullable().default(null),
   }),
   z.object({ state: z.literal("connecting") }),
@@ -54,15 +60,21 @@ export const reachabilitySchema = z.discriminatedUnion("state", [
 ]);
 export type Reachability = z.infer<typeof reachabilitySchema>;
 
-/** One named value of a member or node, in the order the engine lists them; the label is the message `<name>`. */
+/**
+ * A named metric of a member or node. `name` is the message code of its label. Metrics are shown in the order in which
+ * the engine lists them.
+ */
 export const namedFigureSchema = z.object({
   name: z.string(),
   figure: figureSchema,
-  /** Its unit, where the engine holds its course over time worth a chart. */
+  /** The metric's unit, set if the engine wants the metric charted over time. */
   charted: unitSchema.optional(),
-  /** Given where more of it is worse: a rise over what is usual is worth a word from this much on, in its own unit. */
+  /**
+   * The smallest rise above the baseline that counts as an anomaly, in the metric's unit. Set only if higher values are
+   * worse.
+   */
   notableRise: z.number().optional(),
-  /** Given where it is the used share of something, and nothing more goes in at 1. */
+  /** Set if the metric is the used fraction of a capacity, where 1 means full. */
   fillsUp: z.literal(true).optional(),
 });
 export type NamedFigure = z.infer<typeof namedFigureSchema>;
@@ -72,7 +84,10 @@ export const nodeViewSchema = z.object({
   address: z.string(),
   level: levelSchema,
   reachability: reachabilitySchema,
-  /** Which client the login of its open connection was made by, and what decided that; where none is open, that of the last try. Null before it. */
+  /**
+   * The SSH client used for the open connection, or for the last attempt, and why it was chosen. Null before the first
+   * attempt.
+   */
   transport: z.object({ how: sentenceSchema, isOpen: z.boolean() }).nullable(),
   figures: z.array(namedFigureSchema),
 });
@@ -82,7 +97,7 @@ export const memberViewSchema = z.object({
   member: z.string(),
   node: z.string(),
   level: levelSchema,
-  /** The engine's own word for what the member is now, as a message code (`postgresql/role.primary`) or missing. */
+  /** The member's current role as a message code, such as `postgresql/role.primary`, or missing. */
   role: figureSchema,
   figures: z.array(namedFigureSchema),
 });

@@ -3,8 +3,8 @@ import type { Level } from "./health";
 import { sentenceSchema } from "../i18n/message";
 
 /**
- * What a series is of: one figure of a member or node, the skew of one balance, or of the whole cluster its level, and 1 while there is
- * somebody whom nobody could replace.
+ * The source of a time series: a metric of a member or node, the skew of a balance measure, the cluster's level, or a
+ * flag that is 1 while some member has no failover candidate.
  */
 export type SeriesOf =
   | { readonly kind: "member" | "node"; readonly name: string; readonly figure: string }
@@ -24,22 +24,31 @@ export function seriesId(of: SeriesOf): string {
   }
 }
 
-/** Levels are kept as their place in this list; of several within one step the highest place is the one that is shown. */
+/**
+ * Levels are stored as their index in this list. If a time step contains several levels, the one with the highest index
+ * is shown.
+ */
 export const levelPlaces: readonly Level[] = ["ok", "watch", "unknown", "degraded", "critical"];
 
-/** What was read within one step that begins at `atMs`. A step in which nothing was read has no point: a gap, never zero. */
+/**
+ * The values read during the time step that starts at `atMs`. A step without readings has no point, so it appears as a
+ * gap and not as zero.
+ */
 export const historyPointSchema = z.object({ atMs: z.number(), low: z.number(), mean: z.number(), high: z.number() });
 export type HistoryPoint = z.infer<typeof historyPointSchema>;
 
-/** The mean of a figure over one whole day back from now; the last one is 0 days ago. */
+/** The mean of a metric over one 24-hour period, counted back from now. The latest period is 0 days ago. */
 export interface DayMean {
   readonly daysAgo: number;
   readonly mean: number;
-  /** The share of the day that was read, 0 to 1. */
+  /** The fraction of the day for which there are readings, from 0 to 1. */
   readonly coverage: number;
 }
 
-/** The lowest and the highest minute of one hour, by the mean of each without its highest reading, which may stand out by chance. */
+/**
+ * The lowest and highest per-minute mean within one hour. Each mean excludes the minute's highest reading, which may be
+ * a random spike.
+ */
 export interface HourRange {
   readonly atMs: number;
   readonly low: number;
@@ -47,12 +56,12 @@ export interface HourRange {
 }
 
 export const historySchema = z.object({
-  /** Length of a step; points further apart than `gapMs` have a gap between them. */
+  /** The length of a time step. Points more than `gapMs` apart are drawn with a gap between them. */
   stepMs: z.number(),
   gapMs: z.number(),
   untilMs: z.number(),
   series: z.array(z.object({ series: z.string(), points: z.array(historyPointSchema) })),
-  /** Why figures are not being kept, or null when they are. */
+  /** Why metrics are not being stored; null if they are. */
   problem: sentenceSchema.nullable(),
 });
 export type History = z.infer<typeof historySchema>;

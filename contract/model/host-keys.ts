@@ -2,21 +2,21 @@ import { z } from "zod";
 
 export const hostKeySchema = z.object({
   keyType: z.string(),
-  /** As `ssh-keygen -l` prints it. */
+  /** The fingerprint, as `ssh-keygen -l` prints it. */
   fingerprint: z.string(),
 });
 export type HostKey = z.infer<typeof hostKeySchema>;
 
-/** What is known of a host's keys, and what the host shows now. Nothing here is trusted by being shown. */
+/** A host's known keys and the keys that it presents now. A presented key is not automatically trusted. */
 export const hostKeysSchema = z.object({
-  /** The name its keys are filed under: `db-1`, or `[db-1]:2222`. */
+  /** The name under which the host's keys are stored, such as `db-1` or `[db-1]:2222`. */
   name: z.string(),
   known: z.array(hostKeySchema.extend({ where: z.string() })),
   presented: z.array(hostKeySchema),
 });
 export type HostKeys = z.infer<typeof hostKeysSchema>;
 
-/** One line of the record of replaced host keys. `begun` stands before the file is touched. */
+/** One entry of the log of replaced host keys. The `begun` entry is written before the file is modified. */
 export const hostKeyRecordSchema = z.object({
   state: z.enum(["begun", "done", "failed"]),
   at: z.number(),
@@ -29,5 +29,5 @@ export const hostKeyRecordSchema = z.object({
 });
 export type HostKeyRecord = z.infer<typeof hostKeyRecordSchema>;
 
-/** Logins by password that were stopped until the person acts. */
+/** An account whose password logins are suspended until the user re-enables them. */
 export const stoppedPasswordSchema = z.object({ user: z.string(), refusals: z.number() });

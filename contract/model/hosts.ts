@@ -2,12 +2,12 @@ import { z } from "zod";
 import { loginSchema } from "./inventory";
 import { sentenceSchema } from "../i18n/message";
 
-/** A host taken from a file; its name is used like an alias of ssh_config. */
+/** A host imported from a file. Its name is used like an ssh_config alias. */
 export const importedHostSchema = z.object({
   name: z.string().min(1).max(255),
   login: loginSchema,
   groups: z.array(z.string()),
-  /** Absolute path of the file it was last taken from. */
+  /** The absolute path of the file from which the host was last imported. */
   source: z.string(),
 });
 export type ImportedHost = z.infer<typeof importedHostSchema>;
@@ -30,20 +30,23 @@ export const columnMeanings = ["name", "address", "user", "port", "key", "jump",
 const columnMeaningSchema = z.enum(columnMeanings);
 export type ColumnMeaning = z.infer<typeof columnMeaningSchema>;
 
-/** The operator's meaning for a column of a table, which is named by its heading or by its number from 1. */
+/**
+ * The meaning that the operator assigned to a table column. The column is identified by its heading or its 1-based
+ * number.
+ */
 export const columnChoiceSchema = z
   .object({ column: z.string().min(1).max(100), meaning: columnMeaningSchema })
   .strict();
 export type ColumnChoice = z.infer<typeof columnChoiceSchema>;
 
-/** How a column was understood. `example` is its first value, and empty for a column of passwords. */
+/** How a column was interpreted. `example` is its first value, or empty for a password column. */
 const importColumnSchema = z.object({ heading: z.string(), meaning: columnMeaningSchema, example: z.string() });
 export type ImportColumn = z.infer<typeof importColumnSchema>;
 
-/** Something in the file that is not taken as it stands there; `what` says also what to do. */
+/** An entry in the file that cannot be imported as written. `what` describes the problem and how to fix it. */
 export const importProblemSchema = z.object({
   file: z.string(),
-  /** Null where the whole file is meant. */
+  /** The line number; null if the problem concerns the whole file. */
   line: z.number().nullable(),
   what: sentenceSchema,
 });
@@ -51,7 +54,7 @@ export type ImportProblem = z.infer<typeof importProblemSchema>;
 
 export const hostChangeSchema = z.object({
   field: z.enum(["host", "user", "port", "identityFile", "jump", "groups", "source"]),
-  /** Null: left to ssh_config and its defaults. */
+  /** Null means that the value comes from ssh_config or its defaults. */
   before: z.string().nullable(),
   after: z.string().nullable(),
 });
@@ -59,27 +62,27 @@ export type HostChange = z.infer<typeof hostChangeSchema>;
 
 export const goneHostSchema = z.object({
   host: importedHostSchema,
-  /** Why it stays although the file no longer names it; null: it is taken out. */
+  /** Why the host is kept although the file no longer lists it; null if it will be removed. */
   kept: sentenceSchema.nullable(),
 });
 export type GoneHost = z.infer<typeof goneHostSchema>;
 
-/** What accepting a file would change; nothing is changed by looking. */
+/** The changes that importing a file would make. Creating the preview changes nothing. */
 export const importPreviewSchema = z.object({
   importId: z.string(),
   path: z.string(),
   format: importFormatSchema,
-  /** Null for anything but a text file. */
+  /** The text encoding; null if the file is not a text file. */
   encoding: z.string().nullable(),
-  /** Empty for anything but a table. */
+  /** The table's columns; empty if the file is not a table. */
   columns: z.array(importColumnSchema),
   added: z.array(importedHostSchema),
   changed: z.array(z.object({ host: importedHostSchema, changes: z.array(hostChangeSchema) })),
   gone: z.array(goneHostSchema),
   unchangedCount: z.number(),
-  /** What could not be read: no host of these is added, changed or taken out. */
+  /** Entries that could not be parsed. Their hosts are not added, changed or removed. */
   unreadable: z.array(importProblemSchema),
-  /** What was read and is not taken over, though the host is. */
+  /** Settings that were parsed but are ignored, although their hosts are imported. */
   notTaken: z.array(importProblemSchema),
 });
 export type ImportPreview = z.infer<typeof importPreviewSchema>;

@@ -4,7 +4,10 @@ import { findingCodeSchema } from "./health";
 import { visible } from "../logic/visible";
 import { sentenceSchema } from "../i18n/message";
 
-/** A name is drawn in many places and may come from a host: what it holds of invisible characters is shown by number from the start. */
+/**
+ * Names are displayed in many places and may come from a remote host, so invisible characters are replaced with their
+ * code points during parsing.
+ */
 const nameSchema = z.string().overwrite(visible);
 export const clusterNameSchema = nameSchema.min(1).max(80);
 
@@ -12,21 +15,26 @@ export const transports = ["auto", "built-in", "system"] as const;
 export const transportSchema = z.enum(transports);
 export type Transport = z.infer<typeof transportSchema>;
 
-/** How to log in to a host, as a person gives it; what is left out comes from ssh_config and its defaults. */
+/** The SSH login settings that the user entered for a host. Omitted fields come from ssh_config and its defaults. */
 export const loginSchema = z.object({
   /** An ssh_config alias, a host name or an address. */
   host: z.string().min(1).max(255),
   user: z.string().min(1).max(64).optional(),
   port: z.number().int().min(1).max(65535).optional(),
   identityFile: z.string().min(1).max(4096).optional(),
-  /** `auto`, also when left out: the built-in client, or the system's `ssh` where the host's config asks for what only that can do. */
+  /**
+   * `auto`, the default, uses the built-in client unless the host's configuration needs a feature that only the system
+   * `ssh` has.
+   */
   transport: transportSchema.optional(),
-  /** Hosts to go through, written as for ProxyJump: `ops@bastion:2222,inner`. */
+  /** Jump hosts in ProxyJump syntax, such as `ops@bastion:2222,inner`. */
   jump: z.string().min(1).max(1024).optional(),
 });
 export type Login = z.infer<typeof loginSchema>;
 
-/** What a person sets anew of a kept host's login: null goes back to ssh_config and its defaults, what is left out stays. */
+/**
+ * A change to a saved host's login. Null resets a field to ssh_config and its defaults; an omitted field is unchanged.
+ */
 export const loginChangeSchema = z.object({
   user: loginSchema.shape.user.unwrap().nullable().optional(),
   port: loginSchema.shape.port.unwrap().nullable().optional(),
@@ -34,7 +42,10 @@ export const loginChangeSchema = z.object({
 });
 export type LoginChange = z.infer<typeof loginChangeSchema>;
 
-/** What a person gives to be let in by the services of a cluster that is looked for. A file is one of the desktop, or of the host behind `host:`. */
+/**
+ * The credentials that discovery uses to connect to a cluster's services. File paths are local unless prefixed with
+ * `host:`.
+ */
 export const serviceAccessSchema = z.object({
   user: z.string().max(255),
   certFile: z.string().max(4096),
@@ -50,7 +61,7 @@ export const memberSchema = z.object({
   member: nameSchema,
   node: nameSchema,
   settings: z.record(z.string(), settingValueSchema),
-  /** Of the settings that a person changed, what had been found; null for nothing. */
+  /** The discovered values of the settings that the user has overridden; null if discovery found no value. */
   found: z.record(z.string(), settingValueSchema.nullable()).optional(),
 });
 export type Member = z.infer<typeof memberSchema>;
@@ -63,7 +74,7 @@ export const nodeSchema = z.object({
 });
 export type Node = z.infer<typeof nodeSchema>;
 
-/** What a cluster is for; production is marked so that nobody mistakes it. */
+/** The environments that a cluster can belong to. Production clusters are highlighted to prevent mistakes. */
 export const environments = ["production", "staging", "development"] as const;
 export const environmentSchema = z.enum(environments);
 export type Environment = z.infer<typeof environmentSchema>;
@@ -75,20 +86,20 @@ export const clusterSchema = z.object({
   nodes: z.array(nodeSchema).min(1),
   members: z.array(memberSchema).min(1),
   addedAt: z.number(),
-  /** Left out until a person says it. */
+  /** Absent until the user sets an environment. */
   environment: environmentSchema.optional(),
-  /** Which recoveries may start by themselves; left out: none. */
+  /** The recoveries that may start automatically; absent means none. */
   automatic: allowedSchema.optional(),
 });
 export type Cluster = z.infer<typeof clusterSchema>;
 
-/** A host offered for picking, from the user's ssh_config or an imported file. */
+/** A host that the user can select, taken from ssh_config or an imported file. */
 export const knownHostSchema = z.object({
   alias: z.string(),
   hostName: z.string(),
   user: z.string().nullable(),
   port: z.number(),
-  /** Why ssh_config gives it no login; the rest is then what was written. */
+  /** Why the login could not be resolved from ssh_config. The other fields then contain the values as written. */
   problem: sentenceSchema.optional(),
 });
 export type KnownHost = z.infer<typeof knownHostSchema>;
@@ -96,7 +107,10 @@ export type KnownHost = z.infer<typeof knownHostSchema>;
 export const discoveryProgressSchema = z.object({ discoveryId: z.string(), line: sentenceSchema });
 export type DiscoveryProgress = z.infer<typeof discoveryProgressSchema>;
 
-/** A cluster seen from a seed host, not yet kept. `problems` name the hosts it mentions that could not be read. */
+/**
+ * A cluster that was discovered from a seed host and is not yet saved. `problems` lists the hosts that could not be
+ * read.
+ */
 export const discoveredClusterSchema = z.object({
   engine: z.string(),
   suggestedName: nameSchema,
@@ -106,11 +120,11 @@ export const discoveredClusterSchema = z.object({
 });
 export type DiscoveredCluster = z.infer<typeof discoveredClusterSchema>;
 
-/** An address that a member reports, at which SSH failed, and that no known host has. */
+/** An address that a member reports, but that belongs to no known host and could not be reached over SSH. */
 export const unresolvedAddressSchema = z.object({ address: z.string(), reportedBy: z.string() });
 export type UnresolvedAddress = z.infer<typeof unresolvedAddressSchema>;
 
-/** The operator's answers: by reported address, the SSH host that has it. */
+/** Maps each reported address to the SSH host that the operator assigned to it. */
 export const addressHostsSchema = z.record(z.string().min(1).max(255), loginSchema.shape.host);
 export type AddressHosts = z.infer<typeof addressHostsSchema>;
 
@@ -118,12 +132,12 @@ export const discoverySchema = z.object({
   discoveryId: z.string(),
   clusters: z.array(discoveredClusterSchema),
   problems: z.array(sentenceSchema),
-  /** What a person should see of it though nothing is wrong: the certificates that were seen for the first time. */
+  /** Informational notes for the user, such as certificates that were seen for the first time. */
   notes: z.array(sentenceSchema),
   /** Every host that discovery tried to log in to. */
   tried: z.array(z.object({ node: z.string(), isReached: z.boolean() })),
   unresolved: z.array(unresolvedAddressSchema),
-  /** If no cluster was found: what was looked for, and what runs on the host. */
+  /** If no cluster was found, lists what discovery searched for and what is running on the host. */
   survey: z.array(sentenceSchema),
 });
 export type Discovery = z.infer<typeof discoverySchema>;
@@ -141,7 +155,7 @@ export const rediscoverySchema = discoverySchema
   .extend({ changes: z.array(memberChangeSchema) });
 export type Rediscovery = z.infer<typeof rediscoverySchema>;
 
-/** Something only the person at the desktop can answer, raised while a connection is being made. */
+/** A prompt that the user must answer while a connection is being established. */
 export const questionSchema = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("host-key-unknown"),
@@ -164,7 +178,7 @@ export const questionSchema = z.discriminatedUnion("kind", [
     node: z.string(),
     user: z.string(),
     attempt: z.number(),
-    /** What the server says before a login, made inert; left out when it says nothing. */
+    /** The server's pre-login banner, sanitized for display; absent if there is none. */
     banner: z.string().optional(),
   }),
   z.object({
@@ -189,7 +203,7 @@ export const questionSchema = z.discriminatedUnion("kind", [
     node: z.string(),
     engine: z.string(),
     user: z.string(),
-    /** Where on the host it listens: `127.0.0.1:5432`, or the path of a socket. */
+    /** The address at which the service listens on the host, such as `127.0.0.1:5432` or a socket path. */
     target: z.string(),
     attempt: z.number(),
   }),
@@ -202,19 +216,19 @@ export const answerSchema = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("secret"),
     secret: z.string().max(4096),
-    /** In the key storage of the operating system, beyond this session. */
+    /** Whether to save the secret in the operating system's key storage for later sessions. */
     keep: z.boolean(),
-    /** Of a login's password: it is the account's on every host. */
+    /** Set if this SSH password applies to the same account on every host. */
     forAllHosts: z.boolean().optional(),
   }),
   z.object({ kind: z.literal("replies"), replies: z.array(z.string().max(4096)) }),
 ]);
 export type Answer = z.infer<typeof answerSchema>;
 
-/** What a view must know of an engine to draw it; everything else it shows comes with the assessment. */
+/** The static information that the UI needs about an engine. Everything else comes with the assessment. */
 export const engineDescriptionSchema = z.object({
   engine: z.string(),
-  /** Message codes: `<engine>/title`, `<engine>/word.member`. */
+  /** The finding codes that the engine can raise. */
   findings: z.array(findingCodeSchema),
   recoveries: z.array(z.string()),
   /** The findings that mean "the engine reports a member that Evenkeel does not monitor". */

@@ -5,7 +5,7 @@ import { sentenceSchema } from "../i18n/message";
 export const explanationSchema = z.object({
   code: z.string(),
   level: levelSchema,
-  /** Who wrote it has noticed that the leader is gone. */
+  /** Set if the line shows that the member has detected the loss of the leader. */
   noticesLoss: z.literal(true).optional(),
 });
 
@@ -13,46 +13,53 @@ export const explanationSchema = z.object({
 export const logLineSchema = z.object({
   member: z.string(),
   node: z.string(),
-  /** On the desktop's clock, corrected by the node's own offset; null where the line tells no time. */
+  /** The line's time, converted to this computer's clock using the node's offset; null if the line has no timestamp. */
   at: z.number().nullable(),
   text: z.string(),
-  /** The pattern it matches, whose message says what it means and what to do; null for a line without one. */
+  /** The known pattern that the line matches, whose message gives the meaning and the remedy; null if none matches. */
   explanation: explanationSchema.nullable(),
 });
 export type LogLine = z.infer<typeof logLineSchema>;
 
-/** How a host's own time stood to UTC from when on, the newest first; empty where it was not read. */
+/**
+ * The UTC offsets of a host's time zone and when each took effect, newest first. Empty if the time zone was not read.
+ */
 export const hostZoneSchema = z
   .array(z.object({ fromMs: z.number(), offsetMs: z.number(), name: z.string().max(40) }).strict())
   .max(50);
 export type HostZone = z.infer<typeof hostZoneSchema>;
 
-/** Where reading a member's log goes on; whoever follows it gives it back as it came. */
+/** The position at which reading a member's log continues. The caller passes it back unchanged. */
 export const logCursorSchema = z
   .object({
     member: z.string().max(400),
-    /** Which of the places where the member may log. */
+    /** The index into the member's possible log sources. */
     source: z.number().int().min(0).max(50),
     isRoot: z.boolean(),
-    /** In the words of the journal, or a file's number and a place in it; null where its host gave no answer yet, and it is read anew. */
+    /**
+     * A journald cursor, or a file number and an offset. Null if the host has not responded yet, in which case the log
+     * is read from scratch.
+     */
     position: z
       .string()
       .regex(/^[\w=;:.-]{1,400}$/)
       .nullable(),
-    /** The time of the last line, to which a line without one belongs. */
+    /** The time of the last line, which is also used for following lines that have no timestamp. */
     lastAt: z.number().nullable(),
     zone: hostZoneSchema,
     readAt: z.number(),
-    /** Since when the connection stands over which it did not answer in time; over that one it is not asked again. */
+    /**
+     * The start time of the connection on which the read timed out. The log is not requested again on that connection.
+     */
     hungSince: z.number().nullable(),
   })
   .strict();
 export type LogCursor = z.infer<typeof logCursorSchema>;
 
-/** More than this is more than anybody scrolls through; of what is followed the oldest go. */
+/** The maximum number of lines kept while following logs. The oldest lines are dropped. */
 export const mostFollowedLines = 10_000;
 
-/** The last lines of the members' logs, merged by time, with what became of each source. */
+/** The last lines of the members' logs, merged by time, with the result of reading each source. */
 export const logsSchema = z.object({
   takenAt: z.number(),
   lines: z.array(logLineSchema),
@@ -60,11 +67,11 @@ export const logsSchema = z.object({
     z.object({
       member: z.string(),
       node: z.string(),
-      /** The command, byte for byte. */
+      /** The exact command that was run. */
       ask: z.string(),
-      /** Why it gave nothing; null where it was read. */
+      /** Why the log could not be read; null if it was read. */
       reason: sentenceSchema.nullable(),
-      /** Null where it cannot be followed. */
+      /** Null if the log cannot be followed. */
       cursor: logCursorSchema.nullable(),
     }),
   ),

@@ -3,39 +3,42 @@ import type { Assessment } from "./assessment";
 import { planSchema } from "./recovery";
 import { sentenceSchema } from "../i18n/message";
 
-/** A host that somebody works on: what is found of it and its servers calls nobody until then. */
+/** A host in maintenance. Findings about the host and its servers trigger no alerts until `untilMs`. */
 export const maintenanceSchema = z.object({
   node: z.string().max(255),
   sinceMs: z.number(),
   untilMs: z.number(),
   reason: z.string().max(2_000),
   operator: z.string(),
-  /** What its servers were when it began, as message codes. */
+  /** The roles of the host's servers when maintenance started, as message codes. */
   roles: z.array(z.object({ clusterId: z.string(), member: z.string(), role: z.string() })),
 });
 export type Maintenance = z.infer<typeof maintenanceSchema>;
 
-/** What is done on all clusters of a host before it is stopped, or after it is back: their plans in the order in which they run. */
+/** The plans to run on all clusters of a host before it is stopped or after it is back, in execution order. */
 export const hostPlanSchema = z.object({
   hostPlanId: z.string(),
   parts: z.array(z.object({ name: z.string(), plan: planSchema })),
-  /** With any of these none of it can be approved. */
+  /** Blockers. If there are any, none of the plans can be approved. */
   objections: z.array(z.object({ name: z.string(), reason: sentenceSchema })),
 });
 export type HostPlan = z.infer<typeof hostPlanSchema>;
 
-/** A server that is not what it was before the maintenance, and what would make it so. */
+/** A server whose role differs from its role before maintenance, and the action that would restore it. */
 export interface Changed {
   readonly clusterId: string;
   readonly name: string;
   readonly member: string;
-  /** Message codes; null: not known now. */
+  /** The previous and current role as message codes. `now` is null if the current role is unknown. */
   readonly before: string;
   readonly now: string | null;
   readonly act: { readonly action: string; readonly target: string } | null;
 }
 
-/** Pure. What is left to do before all is as it was; null where nobody knows what it was, or what it is. */
+/**
+ * Lists the servers whose roles have changed since maintenance started. Returns null if no roles were recorded or a
+ * cluster has not been polled.
+ */
 export function changedSince({ roles }: Maintenance, assessments: readonly Assessment[]): readonly Changed[] | null {
   const isRead = roles.every(({ clusterId }) => assessments.some((one) => one.clusterId === clusterId));
   if (roles.length === 0 || !isRead) return null;
@@ -50,12 +53,12 @@ export function changedSince({ roles }: Maintenance, assessments: readonly Asses
   });
 }
 
-/** By the message code of its role. */
+/** Returns true if the role's message code means that the server is stopped. */
 export function isDown(role: string | null): boolean {
   return role?.endsWith("/role.stopped") === true;
 }
 
-/** What starts a server, or brings it back as a replica; for one that works, what hands it the role that another took. */
+/** Finds the recovery that starts or rejoins a stopped server, or that gives a running server its leader role back. */
 function actBack({ recoveries }: Assessment, member: string, isToStart: boolean): Changed["act"] {
   const possible = recoveries
     .filter(({ objections }) => objections.length === 0)
@@ -64,7 +67,7 @@ function actBack({ recoveries }: Assessment, member: string, isToStart: boolean)
         .filter(({ target, objections }) => target === member && objections.length === 0)
         .map(({ target, relieves }) => ({ act: { action, target }, relieves, byItself })),
     );
-  // What starts a stopped server restarts one that runs.
+  // Use a start action only for a stopped server, because it would restart a running one.
   const found = isToStart
     ? possible.find(({ byItself }) => byItself?.kind === "start" || byItself?.kind === "rejoin")
     : possible.find(({ relieves }) => relieves !== undefined && relieves !== member);

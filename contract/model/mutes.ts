@@ -1,12 +1,12 @@
 import { z } from "zod";
 
-/** A time in which a cluster calls nobody. It always has an end, and says why and by whose wish. */
+/** A period during which a cluster triggers no alerts. It always has an end time and records who set it and why. */
 export const muteSchema = z.object({
   clusterId: z.string(),
   fromMs: z.number(),
   untilMs: z.number(),
   operator: z.string(),
-  /** Empty: the person only wanted to be reminded later. */
+  /** Empty if the user only snoozed the alert. */
   reason: z.string(),
 });
 export type Mute = z.infer<typeof muteSchema>;

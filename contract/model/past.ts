@@ -3,13 +3,19 @@ import { findingSchema, levelSchema } from "./health";
 import { explanationSchema } from "./logs";
 import { sentenceSchema } from "../i18n/message";
 
-/** One thing that was so of a cluster: its level, a finding, what a member was, or what it wrote. */
+/** One recorded fact about a cluster: its level, a finding, a member's role or a log line. */
 export const toldSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("level"), level: levelSchema }),
-  /** With the facts and the evidence it began with; the answers themselves are asked for with a moment at which it was so. */
+  /**
+   * A finding with its initial parameters and evidence IDs. The raw responses are fetched separately, using a time at
+   * which the finding was active.
+   */
   z.object({ kind: z.literal("finding"), finding: findingSchema }),
   z.object({ kind: z.literal("role"), member: z.string(), role: z.string() }),
-  /** An explained line of a member's log, kept when the logs were read: of each kind the first of a minute, of a lost leader of a second. */
+  /**
+   * A recognized log line, stored when the logs were read. Only the first line of each kind per minute is stored, or
+   * per second for the loss of a leader.
+   */
   explanationSchema.extend({
     kind: z.literal("log"),
     member: z.string(),
@@ -19,31 +25,31 @@ export const toldSchema = z.discriminatedUnion("kind", [
 ]);
 export type Told = z.infer<typeof toldSchema>;
 
-/** From when until when something was so, by the desktop's wall clock. */
+/** The interval during which an event was active, by this computer's clock. */
 export const episodeSchema = z.object({
   fromMs: z.number(),
-  /** The first reading without it, or the last one with it. */
+  /** The time of the first poll without the event or, if its end was not observed, of the last poll with it. */
   untilMs: z.number(),
-  /** `unwatched`: it was so when this desktop stopped looking; `lasts`: it was so in the last reading. */
+  /** `unwatched`: the event was still active when monitoring stopped. `lasts`: it was active in the latest poll. */
   end: z.enum(["over", "unwatched", "lasts"]),
   told: toldSchema,
 });
 export type Episode = z.infer<typeof episodeSchema>;
 
 export const stretchSchema = z.object({ fromMs: z.number(), untilMs: z.number() });
-/** A length of time on the desktop's wall clock. */
+/** A time interval, by this computer's clock. */
 export type Stretch = z.infer<typeof stretchSchema>;
 
-/** What is kept of a cluster's past. Nothing is known of times in which nobody looked: they are in no stretch of `watched`. */
+/** The stored event history of a cluster. Nothing is known about times outside the `watched` intervals. */
 export const pastSchema = z.object({
   fromMs: z.number(),
   untilMs: z.number(),
   watched: z.array(stretchSchema),
-  /** By their beginning. */
+  /** Sorted by start time. */
   episodes: z.array(episodeSchema),
-  /** There was more than one answer holds: what is older than this is missing; null where all is there. */
+  /** If the result was truncated, events before this time are missing. Null if the result is complete. */
   missingBeforeMs: z.number().nullable(),
-  /** Why the past is not being kept; null where it is. */
+  /** Why the event history is not being stored; null if it is. */
   problem: sentenceSchema.nullable(),
 });
 export type Past = z.infer<typeof pastSchema>;

@@ -8,14 +8,14 @@ import { handsOver } from "../logic/topology-of";
 
 const endSchema = episodeSchema.shape.end;
 
-/** A time in which a cluster was critical, with what it was and what was done. */
+/** An interval in which a cluster was critical, with its cause and the recoveries that ran. */
 export const incidentSchema = stretchSchema.extend({
   end: endSchema,
-  /** Without the moments between in which it was better. */
+  /** The time spent at the critical level, excluding brief improvements during the incident. */
   criticalMs: z.number(),
-  /** Null where nothing critical of its own was kept. */
+  /** The root finding; null if no critical root finding was recorded. */
   cause: findingSchema.nullable(),
-  /** What followed from it. */
+  /** The findings that resulted from the cause. */
   consequences: z.array(findingSchema),
   takeovers: z.array(
     z.object({
@@ -23,7 +23,7 @@ export const incidentSchema = stretchSchema.extend({
       member: z.string(),
       role: z.string(),
       before: z.object({ member: z.string(), gapMs: z.number() }).nullable(),
-      /** Nobody looked from then until `fromMs`: it happened at some time between. */
+      /** The cluster was not monitored from this time until `fromMs`, so the takeover happened somewhere in between. */
       unwatchedFromMs: z.number().optional(),
     }),
   ),
@@ -31,33 +31,40 @@ export const incidentSchema = stretchSchema.extend({
 });
 export type Incident = z.infer<typeof incidentSchema>;
 
-/** How a cluster was over a time, as far as anybody looked. */
+/** A summary of a cluster's health over a period, as far as it was monitored. */
 export const periodSchema = stretchSchema.extend({
   watchedMs: z.number(),
   levelMs: z.record(levelSchema, z.number()),
-  /** Of the degraded time, that in which it may have been critical: this could not be told. */
+  /**
+   * The part of the degraded time in which the cluster may have been critical, although this could not be confirmed.
+   */
   fearedMs: z.number(),
   incidents: z.array(incidentSchema),
-  /** Interruptions that planned work caused and ended, such as the write pause of a switchover. They are no incidents. */
+  /**
+   * Interruptions caused and ended by planned work, such as the write pause of a switchover. They do not count as
+   * incidents.
+   */
   planned: z.array(incidentSchema).optional(),
   /** The level over time, for the timeline. */
   levels: z.array(stretchSchema.extend({ level: levelSchema })).optional(),
-  /** Who took over and what was done outside of every incident, as in planned work. */
+  /** Takeovers and recovery runs outside any incident, such as planned work. */
   between: incidentSchema.pick({ takeovers: true, runs: true }),
-  /** What else was found for certain, and what may have been critical, by its beginning. */
+  /** Other confirmed findings, and unconfirmed ones that may have been critical, sorted by start time. */
   others: z.array(stretchSchema.extend({ finding: findingSchema, end: endSchema, times: z.number() })),
-  /** Times in which nobody looked, but for moments. */
+  /** Intervals in which the cluster was not monitored, ignoring short gaps. */
   unwatched: z.array(stretchSchema),
 });
 export type Period = z.infer<typeof periodSchema>;
 
-/** Levels change for a moment between an outage and its end, as when a cluster is half back. */
+/**
+ * Critical intervals this close together form one incident, because the level can fluctuate while a cluster recovers.
+ */
 const joinMs = 60_000;
 const shortestGapMs = 5 * 60_000;
-/** An automatic failover may be seen a moment after all is well. */
+/** An automatic failover may be detected shortly after the cluster is healthy again. */
 const afterwardsMs = 60_000;
 
-/** Pure. The incidents of a time, one after the other. */
+/** Returns the incidents in an event history in chronological order. */
 export function incidentsOf(past: Pick<Past, "episodes">, runs: readonly RunRecord[]): Incident[] {
   const spells: (Stretch & { readonly end: Episode["end"]; readonly criticalMs: number })[] = [];
   for (const { told, fromMs, untilMs, end } of past.episodes) {
@@ -82,7 +89,7 @@ export function incidentsOf(past: Pick<Past, "episodes">, runs: readonly RunReco
   });
 }
 
-/** Pure. */
+/** Summarizes an event history: the time spent at each level, the incidents and the monitoring gaps. */
 export function periodOf(past: Past, runs: readonly RunRecord[]): Period {
   const within = (one: Stretch): number =>
     Math.max(0, Math.min(one.untilMs, past.untilMs) - Math.max(one.fromMs, past.fromMs));
@@ -136,8 +143,9 @@ export function wasRunningAt(
 }
 
 /**
- * The run that made an outage a planned one: an operator approved it before the outage, it is known to interrupt service, it succeeded,
- * and the outage ended with it. A failover of a cluster that was already in trouble is not planned.
+ * Finds the run that makes an outage a planned one: an operator approved it before the outage, it is known to interrupt
+ * service, it succeeded, and the outage ended with it. A failover of a cluster that was already unhealthy does not
+ * count.
  */
 export function findPlannedRun({ episodes }: Pick<Past, "episodes">, outage: Incident): RunRecord | undefined {
   return outage.runs.find(({ action, state, isAutomatic, approvedAt, endedAt }) => {
@@ -152,7 +160,7 @@ export function findPlannedRun({ episodes }: Pick<Past, "episodes">, outage: Inc
   });
 }
 
-/** An incident keeps its true beginning, but what lay before the time is not counted for it. */
+/** Subtracts the critical time that lies before the period. The incident keeps its real start time. */
 function cutTo({ fromMs, episodes }: Past, incident: Incident): Incident {
   const beforeMs = episodes
     .filter((one) => one.told.kind === "level" && one.told.level === "critical" && overlaps(one, incident))
@@ -160,7 +168,7 @@ function cutTo({ fromMs, episodes }: Past, incident: Incident): Incident {
   return { ...incident, criticalMs: incident.criticalMs - beforeMs };
 }
 
-/** The degraded times in which a doubt may have hidden an outage; none overlaps another. */
+/** Returns the non-overlapping degraded intervals in which an unconfirmed finding may have hidden an outage. */
 function fearedIn({ episodes }: Past): readonly Stretch[] {
   const doubts = episodes.filter(({ told }) => told.kind === "finding" && told.finding.mayBeCritical);
   const feared: Stretch[] = [];
@@ -173,7 +181,10 @@ function fearedIn({ episodes }: Past): readonly Stretch[] {
   return feared;
 }
 
-/** Pure. The worst that a time had, whatever is so now; unknown where for most of it nobody looked, or nothing could be read. */
+/**
+ * Returns the worst level during a period, regardless of the current level. Without a confirmed problem, returns
+ * unknown if the cluster was unmonitored or unreadable for most of the period.
+ */
 export function levelOfPeriod(period: Period): Level {
   const { incidents, levelMs, watchedMs } = period;
   if (incidents.length > 0) return "critical";
@@ -182,7 +193,6 @@ export function levelOfPeriod(period: Period): Level {
   return levelMs.watch > 0 ? "watch" : "ok";
 }
 
-/** Pure. */
 export function isMostlyUnwatched({ fromMs, untilMs, watchedMs }: Period): boolean {
   return watchedMs === 0 || watchedMs < (untilMs - fromMs) / 2;
 }

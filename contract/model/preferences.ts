@@ -4,18 +4,18 @@ import { languageSchema } from "../i18n/message";
 export const preferencesSchema = z.object({
   language: languageSchema,
   colours: z.enum(["light", "dark", "system"]),
-  /** While true no recovery may start, whoever asks. */
+  /** If true, no recovery may start, whether manual or automatic. */
   readOnly: z.boolean(),
   cycleSeconds: z.number().int().min(2).max(600),
-  /** While true no recovery starts by itself, whatever was allowed of a cluster. Left out: false. */
+  /** If true, no recovery starts automatically, regardless of each cluster's policy. The default is false. */
   automaticOff: z.boolean().optional(),
-  /** Left out: off. */
+  /** Enables debug logging. The default is false. */
   debugLog: z.boolean().optional(),
-  /** Whether the desktop calls a person when a cluster turns critical. Left out: yes. */
+  /** Whether to show a system notification when a cluster becomes critical. The default is true. */
   notifies: z.boolean().optional(),
-  /** Whether it is heard as well. Left out: no. */
+  /** Whether notifications also play a sound. The default is false. */
   sounds: z.boolean().optional(),
-  /** Minutes of the desktop's own day in which it calls nobody; they may span midnight. */
+  /** The period without notifications, in minutes after local midnight. It may span midnight. */
   quietHours: z
     .object({ fromMinute: z.number().int().min(0).max(1439), untilMinute: z.number().int().min(0).max(1439) })
     .optional(),

@@ -1,13 +1,13 @@
 import { z } from "zod";
 import { sentenceSchema } from "../i18n/message";
 
-/** One plan that the preflight check asked for. It would work if there are no blockers. */
+/** The result of planning one recovery during the preflight check. The recovery would work if there are no blockers. */
 export const preflightCheckSchema = z.object({
   target: z.string(),
   /** The simulated outage; null if the plan was made for the cluster as it is. */
   scenario: sentenceSchema.nullable(),
   blockers: z.array(sentenceSchema),
-  /** The plan's warnings, which may name what planning cannot check. */
+  /** The plan's warnings, which may mention conditions that cannot be checked during planning. */
   warnings: z.array(sentenceSchema),
 });
 export type PreflightCheck = z.infer<typeof preflightCheckSchema>;
@@ -19,7 +19,7 @@ export const preflightRecoverySchema = z.object({
   action: z.string(),
   status: preflightStatusSchema,
   checks: z.array(preflightCheckSchema),
-  /** What blocks the recovery for every target, or why it or some of its targets were not checked. */
+  /** Blockers that apply to every target, or the reasons why the recovery or some of its targets were not checked. */
   reasons: z.array(sentenceSchema),
 });
 export type PreflightRecovery = z.infer<typeof preflightRecoverySchema>;
@@ -28,9 +28,9 @@ export const preflightSchema = z.object({
   clusterId: z.string(),
   name: z.string(),
   takenAt: z.number(),
-  /** What limits all recoveries, such as read-only mode or a member that is not monitored. */
+  /** Problems that affect all recoveries, such as read-only mode or a member that is not monitored. */
   problems: z.array(sentenceSchema),
-  /** The worst first. */
+  /** Sorted by status, worst first. */
   recoveries: z.array(preflightRecoverySchema),
 });
 export type Preflight = z.infer<typeof preflightSchema>;

@@ -3,28 +3,31 @@ import { startsByItselfSchema } from "./automatic";
 import { findingCodeSchema } from "./health";
 import { sentenceSchema } from "../i18n/message";
 
-/** R0 reads. R1 changes something while the service goes on. R2 disturbs the service for a moment. R3 may lose data. */
+/**
+ * Risk levels: R0 is read-only, R1 makes a change without interrupting service, R2 briefly interrupts service, and R3
+ * may lose data.
+ */
 export const riskSchema = z.enum(["R0", "R1", "R2", "R3"]);
 export type Risk = z.infer<typeof riskSchema>;
 
-/** A recovery as it stands now: on whom it could act, and why not. */
+/** The current availability of a recovery: its possible targets and anything that blocks it. */
 export const recoveryOfferSchema = z.object({
-  /** `<engine>/<what-is-done>`, also the message code of its title. */
+  /** The recovery's ID, in the form `<engine>/<action-name>`. It is also the message code of its title. */
   action: z.string(),
   risk: riskSchema,
-  /** Findings it answers; the view shows it beside them. */
+  /** The findings that this recovery resolves. The UI shows the recovery next to them. */
   answers: z.array(findingCodeSchema),
   targets: z.array(
     z.object({
       target: z.string(),
       objections: z.array(sentenceSchema),
-      /** The member that leads no more afterwards, so that it can be stopped. */
+      /** The member that gives up its leader role through this recovery and can then be stopped. */
       relieves: z.string().optional(),
     }),
   ),
-  /** Reasons why it can act on nobody now. */
+  /** Blockers that apply to every target. */
   objections: z.array(sentenceSchema),
-  /** Left out where only a person may start it. */
+  /** Absent if the recovery can only be started manually. */
   byItself: startsByItselfSchema.optional(),
 });
 export type RecoveryOffer = z.infer<typeof recoveryOfferSchema>;
@@ -32,43 +35,55 @@ export type RecoveryOffer = z.infer<typeof recoveryOfferSchema>;
 const operationShape = {
   title: sentenceSchema,
   node: z.string(),
-  /** The SSH login it travels through: `user@address:port`, behind those of its jump hosts: `ops@bastion:22 > user@address:port`. */
+  /** The SSH route to the node: `user@address:port`, or `ops@bastion:22 > user@address:port` with a jump host. */
   reachedAs: z.string(),
-  /** A connection that was open when it was planned went that way; else it is what the configuration said. Null: older runs do not tell. */
+  /**
+   * True if the route was taken from a connection that was open during planning, false if it came from the
+   * configuration. Null in older runs.
+   */
   isConnected: z.boolean().nullable().default(null),
   /** The account the command runs as on the node. */
   runsAs: z.string(),
-  /** What is sent, byte for byte: the script of a command, or the SQL statements. */
+  /** The exact text that is sent: a command's script or the SQL statements. */
   shown: z.string(),
-  /** The node keeps a record of it that tells later what became of it; a call to a service leaves none, and neither did older runs. */
+  /**
+   * True if the node stores a record of the command, so that its outcome can be checked later. False for service calls
+   * and in older runs.
+   */
   isRemembered: z.boolean().default(false),
   deadlineMs: z.number(),
-  /** What fresh readings must show just before it is sent. */
+  /** Conditions that fresh readings must satisfy just before the operation is sent. */
   preconditions: z.array(sentenceSchema),
-  /** The same, but waited for. */
+  /** Preconditions that the run waits for instead of failing immediately. */
   awaited: z.array(sentenceSchema).default([]),
-  /** What fresh readings must show before it counts as having taken effect. */
+  /** Conditions that fresh readings must satisfy before the operation counts as successful. */
   postconditions: z.array(sentenceSchema),
 };
 
 export const undoSchema = z.discriminatedUnion("kind", [
-  /** `effect` is what the core sends, as its own data: kept so that a run can be undone after the app was started anew. */
+  /**
+   * `effect` is the command or call that the core sends. It is stored so that a run can be rolled back after the app
+   * restarts.
+   */
   z.object({
     kind: z.literal("by"),
     ...operationShape,
     effect: z.unknown(),
-    /** What does in place of the preconditions where it is taken back at once, or where a person answers for the rest; null: they alone do. */
+    /**
+     * Conditions that replace the preconditions in an immediate rollback, or when the operator takes responsibility for
+     * what cannot be read. Null if only the preconditions apply.
+     */
     atOnce: z.array(sentenceSchema).nullable().default(null),
-    /** What, seen once, ends the way back for good. */
+    /** Conditions that permanently rule out a rollback once any of them is observed. */
     endedBy: z.array(sentenceSchema).default([]),
   }),
-  /** There is nothing to take back. */
+  /** The step needs no rollback. */
   z.object({ kind: z.literal("needless"), reason: sentenceSchema }),
-  /** It cannot be taken back, and so neither can anything before it. */
+  /** The step cannot be rolled back, which also prevents rolling back earlier steps. */
   z.object({
     kind: z.literal("none"),
     reason: sentenceSchema,
-    /** An answer with these words proves that it did nothing. */
+    /** A response that contains this text proves that the step changed nothing. */
     unlessSaid: z.string().nullable().default(null),
   }),
 ]);
@@ -78,29 +93,34 @@ export const planStepSchema = z.object({
   ...operationShape,
   changes: z.boolean(),
   undo: undoSchema,
-  /** Where it certainly comes to nothing, it and those before it that can be taken back are so at once. */
+  /** If this step definitely fails, it and the reversible steps before it are rolled back immediately. */
   takesBack: z.boolean().default(false),
-  /** It leaves no later than this after the step before it was sent, or not at all; null: whenever that one has taken effect. */
+  /**
+   * The step must be sent within this time after the previous step was sent, or not at all. Null means that there is no
+   * limit.
+   */
   withinMs: z.number().nullable().default(null),
-  /** In work that goes from member to member: whose turn it belongs to. */
+  /** In a rolling operation, the member that this step applies to. */
   turnOf: z.string().optional(),
-  /** It restarts its host, and is over when that is back. */
+  /** Set if the step reboots its host. The step finishes when the host is back. */
   reboots: z.literal(true).optional(),
 });
 export type PlanStep = z.infer<typeof planStepSchema>;
 
-/** What a person must do to approve, by risk: R1 one click, R2 the cluster's name typed, R3 a whole sentence typed. */
+/**
+ * How the operator confirms a plan: a click for R1, typing the cluster name for R2, and typing a full sentence for R3.
+ */
 export const confirmationSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("click") }),
   z.object({ kind: z.literal("type"), text: z.string() }),
 ]);
 export type Confirmation = z.infer<typeof confirmationSchema>;
 
-/** Of work that goes from member to member: what a later run needs to go on with it. */
+/** The state that a later run needs in order to resume a rolling operation. */
 const rollingSchema = z.object({
-  /** Members that had their turn in the runs which this one goes on from. */
+  /** The members that were already processed by the earlier runs that this run resumes. */
   leftOut: z.array(z.string()),
-  /** The person's own; empty for none. */
+  /** The operator-supplied command; empty if there is none. */
   command: z.string(),
 });
 
@@ -110,22 +130,28 @@ export const planSchema = z.object({
   action: z.string(),
   target: z.string(),
   risk: riskSchema,
-  /** The run it takes back; null for a plan of its own. */
+  /** The ID of the run that this plan rolls back; null if the plan is not a rollback. */
   undoes: z.string().nullable(),
-  /** A person's own, run while each server is stopped; empty: there could be one; null: it has no place for one. */
+  /**
+   * An operator-supplied command that runs while each server is stopped. Empty if none was given; null if the recovery
+   * does not support one.
+   */
   command: z.string().nullable().default(null),
   rolling: rollingSchema.optional(),
   steps: z.array(planStepSchema),
-  /** What the plan rests on: it is refused once one of these is no longer so. */
+  /** Conditions that the plan depends on. The plan is refused if any of them no longer holds. */
   assumptions: z.array(sentenceSchema),
-  /** What will be so in the end, judged by fresh readings. */
+  /** Conditions that fresh readings must satisfy when the plan has finished. */
   goal: z.array(sentenceSchema),
-  /** For so long the goal is watched before the run is done; 0: until two looks in a row show it. */
+  /** How long the goal must hold before the run is done. 0 means two consecutive polls. */
   watchMs: z.number().default(0),
-  /** What a person should know before saying yes: what is lost, what stops for how long. */
+  /** What the operator should know before approving, such as possible data loss and expected downtime. */
   warnings: z.array(sentenceSchema),
   confirmation: confirmationSchema,
-  /** SHA-256 over steps and the facts they rest on; an approval names it, so that what runs is what was read. */
+  /**
+   * SHA-256 of the steps and their assumptions. An approval must include it, which ensures that the reviewed plan is
+   * the one that runs.
+   */
   fingerprint: z.string(),
   madeAt: z.number(),
   expiresAt: z.number(),
@@ -139,9 +165,10 @@ export const planAnswerSchema = z.discriminatedUnion("state", [
 export type PlanAnswer = z.infer<typeof planAnswerSchema>;
 
 /**
- * planned -> approved -> running -> verifying -> done; done/failed/stopped -> undoing -> undone; -> refused before anything
- * was sent; -> stopped between two steps, with nothing unknown; -> failed when fresh readings show that a step did not take
- * effect; -> in-doubt when only evidence can settle it. running -> undoing where a step says so that may not be sent.
+ * A run normally goes planned -> approved -> running -> verifying -> done. It is `refused` if nothing was sent,
+ * `stopped` if it ended between steps with no unknown outcome, `failed` if fresh readings show that a step had no
+ * effect, and `in-doubt` if the outcome is unknown. A rollback goes from done, failed or stopped to undoing -> undone.
+ * A step with `takesBack` can also move a run from running to undoing.
  */
 export const runStateSchema = z.enum([
   "planned",
@@ -160,30 +187,32 @@ export type RunState = z.infer<typeof runStateSchema>;
 
 export const runStepSchema = z.object({
   step: planStepSchema,
-  /** The index of the step this one takes back; null for a step of the plan itself. */
+  /** The index of the step that this step rolls back; null for a regular step. */
   undoes: z.number().nullable(),
-  /** `already`: fresh readings showed it so before it was sent, and it was not sent. */
+  /**
+   * `kept` means that the step succeeded. `already` means that its result was in place beforehand, so it was not sent.
+   */
   state: z.enum(["waiting", "checking", "sent", "kept", "already", "broken", "unknown", "skipped"]),
-  /** Fresh readings showed its effect before it was sent: then there is nothing of it to take back. */
+  /** True if the step's result was in place before it was sent, so there is nothing to roll back. */
   wasSo: z.boolean(),
-  /** When it was sent, and until then since when it is checked. */
+  /** When the step was sent or, until then, when its checks started. */
   startedAt: z.number().nullable(),
   endedAt: z.number().nullable(),
-  /** What the node answered, cut at a cap and with secrets taken out; null until it did. */
+  /** The node's output, truncated and with secrets redacted; null until the node has responded. */
   output: z.string().nullable(),
-  /** Why the step is broken, unknown or skipped; of one that was sent, what is still waited for. */
+  /** Why the step is broken, unknown or skipped. For a step in state `sent`, the condition that is still awaited. */
   reason: sentenceSchema.nullable(),
 });
 export type RunStep = z.infer<typeof runStepSchema>;
 
-/** Something a person did to a run. */
+/** An action that an operator performed on a run. */
 export const actSchema = z.object({
   kind: z.enum(["approved", "stop-asked", "undo-approved", "settle-asked", "acknowledged"]),
-  /** The desktop account. */
+  /** The operator's account name on this computer. */
   operator: z.string(),
   at: z.number(),
   monotonicMs: z.number(),
-  /** Of the plan that was approved; null for other acts. */
+  /** The fingerprint of the approved plan; null if the event is not an approval. */
   fingerprint: z.string().nullable(),
   note: z.string(),
 });
@@ -198,39 +227,51 @@ export const runRecordSchema = z.object({
   risk: riskSchema,
   state: runStateSchema,
   fingerprint: z.string(),
-  /** The desktop account that approved, and what was typed as reason. */
+  /** The local account that approved the run, and the reason that the operator entered. */
   operator: z.string(),
   reason: z.string(),
-  /** It began by itself, as somebody had allowed; left out: that account approved it. */
+  /** Set if the run started automatically; absent if `operator` approved it. */
   isAutomatic: z.literal(true).optional(),
   approvedAt: z.number(),
   endedAt: z.number().nullable(),
-  /** On which hosts other desktops were kept out while it changed them; null where it had none, as in older runs. */
+  /**
+   * Describes the hosts that were locked against other Evenkeel instances during the run. Null if the run had no lease,
+   * as in older runs.
+   */
   lease: sentenceSchema.nullable().default(null),
-  /** What its hosts know it by; null where it had none, as in older runs. */
+  /** The ID of the run's lease on the hosts. Null if the run had no lease, as in older runs. */
   leaseId: z.string().nullable().default(null),
-  /** What was so before it, and what shall be so after it: enough to settle it by fresh readings at any later time. */
+  /**
+   * The conditions before the run and those expected after it. They are enough to determine the outcome from fresh
+   * readings at any later time.
+   */
   origin: z.array(sentenceSchema),
   goal: z.array(sentenceSchema),
   rolling: rollingSchema.optional(),
   steps: z.array(runStepSchema),
   acts: z.array(actSchema),
-  /** What the fresh readings after the last step said. */
+  /** The result of verifying the run with fresh readings after the last step. */
   verdict: sentenceSchema.nullable(),
-  /** What was seen that keeps its steps from being taken back at once, as another that took the place of what is down; null where nothing was. */
+  /**
+   * The observation that rules out an immediate rollback, such as another server having replaced the stopped one. Null
+   * if there is none.
+   */
   wayBackEndedBy: sentenceSchema.nullable().default(null),
-  /** Why it cannot be undone now; null while an undo may be asked for. */
+  /** Why the run cannot be rolled back now; null if a rollback can be requested. */
   undoObstacle: sentenceSchema.nullable(),
-  /** Where it ended between stopping a server and putting another in its place: what starts the old one again, in this order. */
+  /**
+   * If the run ended after stopping a server but before replacing it, the commands that restart the old server, in
+   * order.
+   */
   byHand: z
     .object({
-      /** The other was never told to take its place. */
+      /** True if the command to promote the replacement was never sent. */
       isUnsent: z.boolean(),
       commands: z.array(z.object({ node: z.string(), runsAs: z.string(), shown: z.string() })),
     })
     .nullable()
     .default(null),
-  /** True when a person must acknowledge before the next run on this cluster. */
+  /** True if an operator must acknowledge this run before another one can start on the cluster. */
   needsAcknowledgement: z.boolean(),
   acknowledgement: z.string().nullable(),
 });

@@ -12,7 +12,7 @@ import { statusSchema } from "./status";
 export const reportFormatSchema = z.enum(["html", "pdf", "md", "csv", "figures.csv", "json"]);
 export type ReportFormat = z.infer<typeof reportFormatSchema>;
 
-/** Everything a report says, as data; every format is drawn from this and from nothing else. */
+/** The data of a report. Every output format is rendered from this alone. */
 export const reportSchema = z.object({
   schema: z.literal("evenkeel-report/2"),
   generatedAt: z.number(),
@@ -21,43 +21,49 @@ export const reportSchema = z.object({
   language: languageSchema,
   cluster: clusterSchema,
   assessment: assessmentSchema,
-  /** Of the cluster when the report was made: the level of `assessment` is of when it was read, which may be too long ago to be relied on. */
+  /**
+   * The cluster's level when the report was generated. The level in `assessment` dates from the last poll and may be
+   * stale.
+   */
   levelNow: levelSchema,
   /** Health, balance and consistency when the report was made. */
   status: statusSchema.optional(),
   isStale: z.boolean(),
-  /** How it was over the time the report is about. */
+  /** The cluster's health over the period that the report covers. */
   period: periodSchema,
-  /** Why not all of that time is known; null where it is. */
+  /** Why the event history of the period is incomplete; null if it is complete. */
   pastProblem: sentenceSchema.nullable(),
-  /** What is other than in the report before this one; null where there was none. */
+  /** Changes since the previous report; null if there is no previous report. */
   changes: z
     .object({
       sinceMs: z.number(),
-      /** Members that are new, and those that are there no more. */
+      /** Members that were added and members that were removed. */
       joined: z.array(z.string()),
       left: z.array(z.string()),
       others: z.array(sentenceSchema),
     })
     .nullable(),
-  /** When it was to call nobody, the newest first. */
+  /** The periods in which alerts were muted, newest first. */
   mutes: z.array(muteSchema),
   runs: z.array(runRecordSchema),
-  /** The digest of the journal's last line: kept outside the desktop it shows a journal that was cut or rewritten. */
+  /**
+   * The digest of the journal's last line. If it is stored elsewhere, it can reveal that the journal was truncated or
+   * rewritten.
+   */
   journalHead: z.string(),
-  /** Why the journal does not tell all runs; null when it does. */
+  /** Why the journal may be missing runs; null if it is complete. */
   journalProblem: sentenceSchema.nullable(),
   evidence: z.array(evidenceDetailSchema),
-  /** Nodes that answered over nodes there are, and which did not. */
+  /** How many nodes were expected, how many responded, and which did not. */
   coverage: z.object({ expected: z.number(), observed: z.number(), notObserved: z.array(z.string()) }),
 });
 export type Report = z.infer<typeof reportSchema>;
 
-/** What is kept of a report, for the next one to be compared with. */
+/** The data saved from a report so that the next report can be compared with it. */
 export const reportedSchema = z.object({
   clusterId: z.string(),
   untilMs: z.number(),
-  /** Of each member what can be said in words: its role, version, state. */
+  /** The text-valued metrics of each member, such as its role, version and state. */
   members: z.array(
     z.object({ member: z.string(), figures: z.array(z.object({ name: z.string(), value: z.string() })) }),
   ),

@@ -5,11 +5,11 @@ import { settingValueSchema } from "./inventory";
 export const memberSettingSchema = z.object({
   name: z.string(),
   kind: z.enum(["text", "number", "flag"]),
-  /** What counts; null where it is not known. */
+  /** The effective value; null if it is unknown. */
   value: settingValueSchema.nullable(),
-  /** What was found, or stands where nothing is found. */
+  /** The discovered value, or the default if none was discovered. */
   found: settingValueSchema.nullable(),
-  /** A person set it in the place of what was found. */
+  /** True if the user has overridden the discovered value. */
   isChanged: z.boolean(),
 });
 export type MemberSetting = z.infer<typeof memberSettingSchema>;
@@ -21,18 +21,18 @@ export const memberSettingsSchema = z.object({
 });
 export type MemberSettings = z.infer<typeof memberSettingsSchema>;
 
-/** By name; null goes back to what was found, and what is left out stays. */
+/** New values by setting name. Null restores the discovered value; omitted settings are unchanged. */
 export const settingsChangeSchema = z.record(z.string().max(64), settingValueSchema.nullable());
 export type SettingsChange = z.infer<typeof settingsChangeSchema>;
 
-/** One line of the record of what people changed of kept clusters; it stands before the change is made. */
+/** One entry of the audit log of changes to saved clusters. It is written before the change is applied. */
 export const clusterChangeSchema = z.object({
   at: z.number(),
   operator: z.string(),
   cluster: z.string(),
-  /** A member for its settings, a host for its login, the cluster itself for its name and its end. */
+  /** What was changed: a member (settings), a host (login), or the cluster itself (rename or removal). */
   subject: z.string(),
-  /** By name: before and after, as text; null for nothing. */
+  /** The old and new value of each changed field as text; null if unset. */
   changes: z.array(z.object({ name: z.string(), before: z.string().nullable(), after: z.string().nullable() })),
 });
 export type ClusterChange = z.infer<typeof clusterChangeSchema>;

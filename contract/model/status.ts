@@ -5,7 +5,9 @@ import { levelNow, type Seen } from "../logic/level";
 export const aspects = ["health", "balance", "consistency"] as const;
 export type Aspect = (typeof aspects)[number];
 
-/** The three levels of a cluster, as the tabs, the fleet, the report and the command line show them. */
+/**
+ * The health, balance and consistency levels of a cluster, as shown in the tabs, the fleet page, reports and the CLI.
+ */
 export const statusSchema = z.record(z.enum(aspects), levelSchema);
 export type Status = z.infer<typeof statusSchema>;
 

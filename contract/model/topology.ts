@@ -2,22 +2,25 @@ import { z } from "zod";
 import { figureSchema } from "./figure";
 import type { NamedFigure } from "./health";
 
-/** From the one that gives to the one that receives. */
+/** A replication link from the source to the replica. */
 const linkSchema = z.object({
   from: z.string(),
   to: z.string(),
-  /** `cut`: it is known that nothing arrives. */
+  /** `cut` means that replication is known to be interrupted. */
   state: z.enum(["flows", "cut", "unknown"]),
-  /** What has not arrived yet. */
+  /** The replication lag. */
   lag: figureSchema.nullable(),
 });
 export type Link = z.infer<typeof linkSchema>;
 
-/** How an engine wants its cluster drawn. */
+/** An engine's layout hints for the topology diagram. */
 export const drawingSchema = z.object({
-  /** Names of the figures that stand under a member's name. */
+  /** The names of the metrics shown under each member's name. */
   figures: z.array(z.string()),
-  /** What belongs together, under a name or a message code. Members of no part are joined by what the engine's tables tell. */
+  /**
+   * Groups of members, each titled with a name or a message code. Members outside any group are linked using the
+   * engine's tables.
+   */
   parts: z.array(z.object({ title: z.string(), members: z.array(z.string()), links: z.array(linkSchema) })),
 });
 export type Drawing = z.infer<typeof drawingSchema>;
@@ -27,14 +30,14 @@ export interface TopologyGroup {
   readonly members: readonly {
     readonly member: string;
     readonly figures: readonly NamedFigure[];
-    /** It would take over from the one that leads, or does now. */
+    /** True if this member is a candidate to take over from the leader. */
     readonly isSuccessor: boolean;
   }[];
-  /** Both ends are in the group. */
+  /** The links between members of this group. */
   readonly links: readonly Link[];
 }
 
-/** Who copies from whom, as it is drawn. */
+/** The replication topology as it is displayed. */
 export interface Topology {
   readonly groups: readonly TopologyGroup[];
 }

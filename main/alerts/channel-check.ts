@@ -14,7 +14,10 @@ export function parseSource(text: string): SecretSource {
   return from === "env" || from === "file" || from === "credential" ? { from, name } : { from: "literal", value: text };
 }
 
-/** True for a value that must not be written to disk in the clear. The path of a webhook or robot URL is its token. */
+/**
+ * Returns true if the value must not be written to disk in plain text. The path of a webhook or chat bot URL counts as
+ * a secret, because it contains the token.
+ */
 export function isLiteralSecret(channel: Channel, field: SecretField): boolean {
   const source = parseSource(channel[field]);
   if (source.from !== "literal" || source.value === "") return false;
@@ -24,7 +27,10 @@ export function isLiteralSecret(channel: Channel, field: SecretField): boolean {
   return field === "url" && !["email", "alertmanager", "pagerduty"].includes(channel.kind);
 }
 
-/** Returns what is wrong with the value of a secret, without quoting it; null if nothing is. */
+/**
+ * Validates the value of a secret. Returns an error message that does not quote the value, or null if the value is
+ * valid.
+ */
 export function checkSecretValue({ kind }: Channel, field: SecretField, value: string): Sentence | null {
   if (field === "key" || value === "") return null;
   const schemes = field === "url" && kind === "email" ? ["smtp", "smtps"] : ["http", "https"];

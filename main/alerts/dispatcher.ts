@@ -16,32 +16,44 @@ export interface DispatcherDeps extends SecretReaders {
   readClusters(): readonly Cluster[];
   readWording(): Wording;
   nowMs(): number;
-  /** Names this computer in heartbeats and test messages. */
+  /** The name of this computer, shown in heartbeats and test messages. */
   readonly hostName: string;
-  /** False while another process sends the alerts of this data directory. */
+  /**
+   * Tries to become the process that sends alerts for this data directory. Returns false if another process is the
+   * sender.
+   */
   claimSending(): boolean;
-  /** Called when a channel starts or stops failing, or gives alerts up. */
+  /** Called when a channel starts failing, stops failing or drops alerts. */
   statusChanged(status: ChannelStatus): void;
   storeFailed(this: void, error: unknown): void;
 }
 
 export interface Dispatcher {
   notePoll(poll: Omit<Poll, "channels" | "wording">): void;
-  /** Queues a notice of an automatic recovery. Mutes, quiet hours and levels do not hold it back, since the cluster is being changed. */
+  /**
+   * Queues a notification about an automatic recovery. Mutes, quiet hours and minimum levels do not suppress it,
+   * because the cluster is being changed.
+   */
   noteRecovery(
     cluster: Cluster,
     notice: { readonly code: string; readonly text: string; readonly hasFailed: boolean },
   ): void;
-  /** Sends what is due, and resolves when those messages have been answered. Call it about once a second. */
+  /** Sends the messages that are due, and resolves when the receivers have responded. Call it about once a second. */
   tick(): Promise<void>;
   sendTest(channel: Channel): Promise<Delivery>;
   readStatus(channel: Channel): ChannelStatus;
-  /** Resolves when the state is on disk. A message that is still under way stays queued, and is sent again at the next start. */
+  /**
+   * Resolves when the state has been written to disk. A message that is still in flight stays queued and is sent again
+   * at the next start.
+   */
   close(): Promise<void>;
 }
 
 export function createDispatcher(deps: DispatcherDeps): Dispatcher {
-  /** Null until this process is the sender. The copy in memory leads, so alerts still go out when the disk is full. */
+  /**
+   * Null until this process becomes the sender. The in-memory state is authoritative, so alerts are still sent when the
+   * disk is full.
+   */
   let state: AlertState | null = null;
   let saving = Promise.resolve();
   let isClosed = false;
@@ -56,7 +68,7 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
     const next = update(before);
     state = isDeepStrictEqual(before, next) ? before : next;
     if (state === before) return;
-    // A state that a later one has replaced meanwhile is not written.
+    // Skip the write if a newer state has replaced this one in the meantime.
     saving = saving.then(() => (state === next ? deps.stored.write(next) : undefined)).catch(deps.storeFailed);
   }
 
@@ -85,7 +97,7 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
     return { channel, queuedCount: events.length, lastDeliveredAt, failure, dropped };
   }
 
-  /** Returns the firing alerts if the service needs to hear them again now. */
+  /** Returns the firing alerts if the service's repeat interval has elapsed. */
   function listRepeats(channel: Channel, nowMs: number): readonly AlertEvent[] {
     const { repeatEveryMs = Infinity } = services[channel.kind];
     const isDue = Math.abs(nowMs - (repeatedAt.get(channel.name) ?? 0)) >= repeatEveryMs;
@@ -141,7 +153,7 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
         return channels.reduce(addHeartbeat, current);
       });
       if (state === null) return;
-      // A receiver that hangs delays only its own channel.
+      // Channels are processed independently, so a receiver that hangs delays only its own channel.
       const idle = channels.filter(({ name }) => !sending.has(name));
       for (const { name } of idle) sending.add(name);
       await Promise.all(idle.map((channel) => serve(channel).finally(() => sending.delete(channel.name))));

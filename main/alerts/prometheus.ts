@@ -1,4 +1,4 @@
-// The fleet in Prometheus's text format, version 0.0.4.
+// Exports the state of all clusters in the Prometheus text format, version 0.0.4.
 import type { ChannelStatus } from "../../contract/model/alerts";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
 import type { Unit } from "../../contract/model/figure";
@@ -71,7 +71,7 @@ function formatLabels(labels: Sample[1]): string {
     .join(",");
 }
 
-/** A value that was not read, or is stale, has no sample. It is never reported as zero. */
+/** Returns the samples of one cluster. A missing or stale value is omitted, never reported as zero. */
 function sampleCluster({ summary, assessment }: ClusterSample, nowMs: number): readonly Sample[] {
   const current = levelNow(summary, nowMs);
   const always: readonly Sample[] = [

@@ -1,13 +1,16 @@
-// Decides what each channel sends next, and what follows from the result.
+// Decides what each channel sends next, and updates the channel's queue after each delivery attempt.
 import { sentence, type Sentence } from "../../contract/i18n/message";
 import type { Delivery, Service } from "./services/service";
 import { updateQueue, type AlertEvent, type AlertState, type Queue } from "./state";
 
-/** One failure shows in several clusters within about one poll interval. */
+/**
+ * Events within this window are sent as one message, because a single failure appears in several clusters within about
+ * one poll interval.
+ */
 const mergeWindowMs = 6_000;
 const firstRetryMs = 5_000;
 const maxRetryMs = 5 * 60_000;
-/** The longest pause that a service may ask for. */
+/** The longest retry delay that a service may request. */
 const maxWaitMs = 15 * 60_000;
 const maxAgeMs = 24 * 3_600_000;
 const maxQueuedEvents = 2_000;
@@ -21,14 +24,15 @@ export function enqueue(state: AlertState, channel: string, event: AlertEvent): 
   });
 }
 
-/** Returns the events of the next message, or none if it is too early. */
+/** Returns the events for the next message, or an empty list if no message is due yet. */
 export function selectBatch(queue: Queue, service: Service, nowMs: number): readonly AlertEvent[] {
   const [first] = queue.events;
-  // A wait longer than any that is ever set means that the clock was set back.
+  // A remaining wait longer than `maxWaitMs` means that the clock was set back, so the wait is ignored.
   const isWaiting = (untilMs: number): boolean => nowMs < untilMs && untilMs - nowMs <= maxWaitMs;
   if (first === undefined || isWaiting(queue.notBefore)) return [];
   if (queue.retriedCount > 0) return queue.events.slice(0, queue.retriedCount);
-  // The notice of an automatic recovery is the operator's chance to stop it, so it does not wait for others.
+  // A notification about an automatic recovery skips the merge window, so that the operator has time to cancel the
+  // recovery.
   const isUrgent = queue.events.some(({ type }) => type === "recovery");
   if (!isUrgent && isWaiting(first.at + mergeWindowMs)) return [];
   return queue.events.slice(0, service.countBatch(queue.events));
@@ -41,7 +45,7 @@ export function recordDelivery(
   { minIntervalMs }: Service,
   nowMs: number,
 ): Queue {
-  // The queue may have overflowed while the message was under way.
+  // Count again, because the queue may have overflowed while the message was in flight.
   const count = queue.events.filter((event) => batch.some(({ id }) => id === event.id)).length;
   const rested = { ...queue, notBefore: nowMs + minIntervalMs };
   if (delivery.outcome === "delivered") {

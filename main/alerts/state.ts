@@ -1,17 +1,18 @@
-// What alerting keeps on disk. Active alerts and queues share one file, so a crash cannot mark an alert as sent without queueing it.
+// The alerting state stored on disk. Active alerts and queues share one file, so a crash cannot mark an alert as sent
+// without queueing it.
 import { z } from "zod";
 import { alertLevelSchema, channelStatusSchema } from "../../contract/model/alerts";
 import { environmentSchema } from "../../contract/model/inventory";
 
 const alertSchema = z.object({
-  /** The same from the firing of an alert to its resolution. */
+  /** Identifies the alert. The key stays the same from firing to resolution. */
   key: z.string(),
   clusterId: z.string(),
   cluster: z.string(),
   engine: z.string(),
   environment: environmentSchema.nullable(),
   code: z.string(),
-  /** The member, host or object; empty for the whole cluster. */
+  /** The affected member, host or object. Empty if the alert concerns the whole cluster. */
   subject: z.string(),
   level: alertLevelSchema,
   title: z.string(),
@@ -22,18 +23,21 @@ export type Alert = z.infer<typeof alertSchema>;
 
 const eventSchema = alertSchema.extend({
   id: z.string(),
-  /** `withdrawn`: the alert ends without good news, because its level changed or its cluster was removed. */
+  /**
+   * `withdrawn` means that the alert ended without being resolved, because its level changed or its cluster was
+   * removed.
+   */
   type: z.enum(["firing", "resolved", "withdrawn", "recovery", "heartbeat", "test"]),
   at: z.number(),
 });
 export type AlertEvent = z.infer<typeof eventSchema>;
 
 const activeAlertSchema = alertSchema.extend({
-  /** The channels whose queues have received it. */
+  /** The channels on which this alert has been queued. */
   channels: z.array(z.string()),
   /** The hosts that were unreachable when the finding was last seen. */
   unreachableNodes: z.array(z.string()),
-  /** Consecutive polls that showed the finding to be gone. */
+  /** The number of consecutive polls that confirmed that the finding has cleared. */
   clearPolls: z.number(),
 });
 export type ActiveAlert = z.infer<typeof activeAlertSchema>;
@@ -41,7 +45,10 @@ export type ActiveAlert = z.infer<typeof activeAlertSchema>;
 const queueSchema = channelStatusSchema.pick({ lastDeliveredAt: true, failure: true, dropped: true }).extend({
   channel: z.string(),
   events: z.array(eventSchema),
-  /** How many events the message being retried holds; 0 before its first attempt. A retry must repeat the same message. */
+  /**
+   * The number of events in the message being retried, or 0 before the first attempt. A retry must repeat the same
+   * message.
+   */
   retriedCount: z.number(),
   failedAttempts: z.number(),
   notBefore: z.number(),
@@ -73,6 +80,6 @@ export function updateQueue(state: AlertState, channel: string, change: (queue: 
 }
 
 export function createEvent(alert: Alert, type: AlertEvent["type"], at: number): AlertEvent {
-  // Parsing leaves out the fields that only an active alert has.
+  // Parsing strips the fields that only an active alert has.
   return { ...alertSchema.parse(alert), type, at, id: `${alert.key} ${type} ${at}` };
 }

@@ -1,19 +1,19 @@
-// Plain-text messages for people: chat and e-mail.
+// Formats alerts as plain text for chat and e-mail.
 import { alertLevels } from "../../contract/model/alerts";
 import { sentence, type Sentence } from "../../contract/i18n/message";
 import type { AlertEvent } from "./state";
 
-/** The message catalogue of the operator's language. */
+/** Formats messages in the operator's language. */
 export interface Wording {
   has(this: void, code: string): boolean;
   format(message: Sentence): string;
 }
 
 const maxLineBytes = 900;
-/** Room for the line that says how many events were left out. */
+/** Bytes reserved for the line that states how many events were omitted. */
 const omissionBytes = 120;
 
-/** Returns one line. Text from hosts cannot start a line of its own, or a mail header. */
+/** Formats an event as a single line, so that text from a host cannot inject extra lines or mail headers. */
 export function formatHeadline(event: AlertEvent, wording: Wording): string {
   const { type, level, cluster, title } = event;
   const label = wording.format(sentence(`alerts/label.${type === "firing" ? level : type}`));
@@ -26,7 +26,7 @@ export function listAnnounced(events: readonly AlertEvent[]): readonly AlertEven
   return events.filter(({ type }) => type !== "withdrawn");
 }
 
-/** Recovery notices first, then firing alerts by level, then the rest. */
+/** Sorts events: recovery notifications first, then firing alerts by level, then the rest. */
 export function rankEvents(events: readonly AlertEvent[]): readonly AlertEvent[] {
   const rank = ({ type, level }: AlertEvent): number => {
     if (type === "recovery") return -1;

@@ -1,4 +1,4 @@
-// Turns successive assessments into alerts that fire and resolve.
+// Compares successive assessments to decide when alerts fire and resolve.
 import { alertLevels, type Channel } from "../../contract/model/alerts";
 import type { Assessment } from "../../contract/model/assessment";
 import { isSeenOnce, saidOf, worstFirst } from "../../contract/logic/findings";
@@ -17,7 +17,10 @@ export interface Poll {
   readonly wording: Wording;
 }
 
-/** A critical finding was already confirmed by a second poll. Milder ones must outlast an election or a reconnect. */
+/**
+ * How long a finding must last before it raises an alert. A critical finding has already been confirmed by a second
+ * poll. Less severe findings must outlast an election or a reconnect.
+ */
 const confirmAfterMs = { critical: 0, degraded: 15_000, unknown: 30_000, watch: 60_000 } as const;
 const clearPollsToResolve = 2;
 
@@ -26,10 +29,11 @@ export function coversCluster({ clusterIds, environments }: Channel, { clusterId
   return environments.length === 0 || (environment !== undefined && environments.includes(environment));
 }
 
-/** Returns the state after one poll of a cluster. */
+/** Returns the alert state updated with one poll of a cluster. */
 export function trackPoll(state: AlertState, poll: Poll): AlertState {
   const { cluster, assessment } = poll;
-  // A finding that was seen once is about to be confirmed or dismissed, and may be hiding the others.
+  // Skip the poll if a finding has been seen only once: the next poll will confirm or dismiss it, and it may be masking
+  // other findings.
   if (assessment.staleAfterMs <= 0 || assessment.findings.some(isSeenOnce)) return state;
   const confirmed = listConfirmed(poll);
   const known = state.active.filter(({ clusterId }) => clusterId === cluster.clusterId);
@@ -41,7 +45,8 @@ export function trackPoll(state: AlertState, poll: Poll): AlertState {
   const lasting = known.flatMap((alert): readonly ActiveAlert[] => {
     if (confirmed.some(({ key }) => key === alert.key)) return [];
     const successor = confirmed.find(({ code, subject }) => code === alert.code && subject === alert.subject);
-    // A finding that can no longer be checked has not become milder.
+    // Withdraw the alert if its level changed, except to unknown: a finding that can no longer be checked has not
+    // become less severe.
     if (successor !== undefined && successor.level !== "unknown") {
       emit(alert.channels, alert, "withdrawn");
       return [];
@@ -68,7 +73,7 @@ export function trackPoll(state: AlertState, poll: Poll): AlertState {
   return events.reduce((next, [channel, event]) => enqueue(next, channel, event), { ...state, active });
 }
 
-/** Withdraws the alerts of removed clusters, and forgets removed channels. */
+/** Withdraws the alerts of removed clusters, and discards the state of removed channels. */
 export function forgetRemoved(
   state: AlertState,
   clusterIds: ReadonlySet<string>,
@@ -87,7 +92,10 @@ export function forgetRemoved(
   return next;
 }
 
-/** An alert that a mute or quiet hours hold back is sent when they end, if it still fires. */
+/**
+ * Returns true if the alert should be sent on this channel. An alert suppressed by a mute or by quiet hours is sent
+ * when they end, if it is still firing.
+ */
 function isDue(channel: Channel, { level }: Alert, { cluster, isMuted, isQuiet }: Poll): boolean {
   if (isMuted || (isQuiet && !channel.ignoresQuietHours)) return false;
   return coversCluster(channel, cluster) && alertLevels.indexOf(level) <= alertLevels.indexOf(channel.minLevel);
@@ -95,13 +103,14 @@ function isDue(channel: Channel, { level }: Alert, { cluster, isMuted, isQuiet }
 
 function listConfirmed({ cluster, assessment, wording }: Poll): readonly Alert[] {
   const roots = worstFirst(assessment.findings);
-  // A critical consequence of a milder cause must still reach a channel that takes only critical alerts.
+  // A critical finding with a less severe root cause must still reach channels that accept only critical alerts.
   const hasCriticalRoot = roots.some(({ level }) => level === "critical");
   const critical = hasCriticalRoot ? [] : assessment.findings.filter(({ level }) => level === "critical");
   const alerts = [...critical, ...roots].flatMap((finding): readonly Alert[] => {
     if (assessment.takenAt - finding.firstSeenAt < confirmAfterMs[finding.level]) return [];
     const subject = nameSubject(finding.subject);
-    // A primary's host without power shows only as a doubt, and must page like the outage that it probably is.
+    // If a primary's host loses power, the only sign is an unconfirmed finding. It must page as critical, because it is
+    // probably an outage.
     const level = finding.mayBeCritical === true ? "critical" : finding.level;
     const remedy = saidOf(finding, wording.has, "remedy");
     return [
@@ -123,7 +132,10 @@ function listConfirmed({ cluster, assessment, wording }: Poll): readonly Alert[]
   return [...new Map(alerts.map((alert) => [alert.key, alert])).values()];
 }
 
-/** A finding is not gone merely because the hosts that showed it stopped answering, or were put into maintenance. */
+/**
+ * Returns true if the alert's finding has cleared. A finding has not cleared merely because the hosts that reported it
+ * became unreachable or entered maintenance.
+ */
 function isGone(alert: ActiveAlert, assessment: Assessment): boolean {
   const isSame = ({ code, subject }: Finding): boolean => code === alert.code && nameSubject(subject) === alert.subject;
   if (assessment.findings.some(isSame) || assessment.setAside.some(isSame)) return false;

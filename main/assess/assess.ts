@@ -36,24 +36,27 @@ export interface AssessParts<
   readonly members: readonly MemberReadings<F, P>[];
   readonly host: Engine<HF, HP, HS>;
   readonly hosts: readonly MemberReadings<HF, HP>[];
-  /** Left out: nobody works on any host. */
+  /** The hosts in maintenance; absent means none. */
   readonly inMaintenance?: InMaintenance;
-  /** Left out: nothing is foretold, and nothing called odd. */
+  /** Metric history. If it is absent, no forecasts are made and no anomalies are detected. */
   readonly past?: Before & { readonly days: PastDays };
-  /** By node, which client its login is made by. */
+  /** The SSH client used for each node. */
   readonly transports: ReadonlyMap<string, NodeView["transport"]>;
   readonly evidence: readonly Evidence[];
   readonly previous: Assessment | null;
   readonly cycle: number;
   readonly takenAt: number;
   readonly tookMs: number;
-  /** What is not well is read more often, and old sooner. */
+  /**
+   * Returns the age at which an assessment becomes stale. Unhealthy clusters are polled more often and become stale
+   * sooner.
+   */
   readonly staleAfter: (level: Level) => number;
-  /** What was not critical in `previous` stays in doubt until a second look shows it too. Left out, one look is all there is. */
+  /** If true, a finding that was not critical in `previous` stays unconfirmed until a second poll shows it too. */
   readonly looksTwice?: boolean;
 }
 
-/** Pure. Everything that can be said of a cluster from one round of readings and what was said before. */
+/** Builds a cluster's assessment from one round of readings and the previous assessment. Has no side effects. */
 export function assess<F extends SettingFields, P extends Probes, S, HF extends SettingFields, HP extends Probes, HS>(
   parts: AssessParts<F, P, S, HF, HP, HS>,
 ): Assessment {
@@ -104,7 +107,7 @@ export function assess<F extends SettingFields, P extends Probes, S, HF extends 
     members: entries.map((entry): MemberView => ({
       ...entry,
       figures: [...entry.figures],
-      // A member of which nothing was read, not even what it is, may be anything; no rule need say so for that.
+      // A member whose role could not be read has the level unknown, even if no rule reports it.
       level: levelOf([
         { level: levelAt(findings, [entry.member]) },
         ...(entry.role.state === "missing" && !maintained.has(entry.node) ? [{ level: "unknown" } as const] : []),
@@ -127,7 +130,7 @@ function onlyOf({ members }: Cluster, all: InMaintenance): InMaintenance {
   return new Map([...all].filter(([node]) => members.some((one) => one.node === node)));
 }
 
-/** Hosts of which something worse than odd is told, or the name of none where that is told of the whole cluster. */
+/** Returns the hosts that have a degraded or critical finding. An empty string represents a cluster-wide finding. */
 function ailing(findings: readonly Finding[], nodeOf: ReadonlyMap<string, string>): ReadonlySet<string> {
   return new Set(
     findings
@@ -139,7 +142,7 @@ function ailing(findings: readonly Finding[], nodeOf: ReadonlyMap<string, string
   );
 }
 
-/** Members that stand on one host with others, by host. */
+/** Returns one set of members for each host that runs more than one member. */
 function shared(entries: readonly EngineMember[]): readonly ReadonlySet<string>[] {
   const byHost = new Map<string, Set<string>>();
   for (const { node, member } of entries) byHost.set(node, (byHost.get(node) ?? new Set()).add(member));
@@ -167,8 +170,8 @@ function sight<S>(rules: readonly HealthRule<S>[], snapshot: S): readonly Findin
 }
 
 /**
- * A finding is folded under another only while that other is seen for certain: a doubt explains nothing away. The one exception
- * is a member that is not read for the very reason its host is not reached: that is one trouble and not two.
+ * A finding is nested under another only if that other finding is confirmed. The exception is a member that cannot be
+ * read because its host is unreachable, which is one problem and not two.
  */
 function explain(rules: readonly HealthRule<unknown>[], findings: readonly Finding[]): readonly Finding[] {
   const certain = new Set(findings.filter((finding) => finding.level !== "unknown").map((finding) => finding.code));
@@ -180,7 +183,7 @@ function explain(rules: readonly HealthRule<unknown>[], findings: readonly Findi
         : [],
     ),
   );
-  // While a login is tried, what is asked meanwhile may end for a reason of its own: the way to the host is one trouble all the same.
+  // Queries made during a login attempt may fail with a different SSH error than the host's, but the cause is the same.
   const doubted = ({ subject, reason }: Finding): FindingCode | undefined => {
     if (subject.kind !== "member" || reason === undefined) return undefined;
     const wayTo = reason.code.startsWith("ssh/") ? reason.facts["node"] : undefined;
@@ -216,7 +219,7 @@ function subjectKey(subject: Subject): string {
   return JSON.stringify(subject);
 }
 
-/** The level of what is said about these members or nodes. */
+/** Returns the worst level among the findings about these members or nodes. */
 function levelAt(findings: readonly Finding[], names: readonly string[]): Level {
   const own = findings.filter(({ subject }) => {
     const name = subject.kind === "node" ? subject.node : subject.kind === "cluster" ? null : subject.member;

@@ -4,14 +4,14 @@ import type { Probes } from "../probe/probe";
 const dayMs = 86_400_000;
 
 /**
- * When a certificate is said to end soon: a month before, or for one that lives shorter its last quarter, because those are renewed by a
- * program when a third is left. In the last week, or tenth, that program has failed.
+ * The warning starts 30 days before expiry, or in the last quarter of a shorter lifetime, because automatic renewal
+ * normally happens when a third is left. In the last week or last tenth, renewal is assumed to have failed.
  */
 function isNear(leftMs: number, lifeMs: number, mostMs: number, share: number): boolean {
   return leftMs < Math.min(mostMs, lifeMs * share);
 }
 
-/** Of the services themselves, whichever engine they are of. */
+/** Expiry rules for the TLS certificates of all engines' services. */
 export const certificateRules: readonly HealthRule<readonly MemberReadings<SettingFields, Probes>[]>[] = [
   {
     code: "assess/CertificateEnds",

@@ -3,27 +3,30 @@ import type { Detection, HealthRule } from "../engine/engine";
 import { markedFigures, type Marked, type ShownFigures } from "./watched-figures";
 
 const dayMs = 86_400_000;
-/** What grows by day and shrinks by night, or all week until it is cleaned up, is no trend in fewer days. */
+/** With fewer days, daily or weekly cycles of growth and cleanup could be mistaken for a trend. */
 const leastDays = 4;
 const horizonMs = 30 * dayMs;
 const soonMs = 2 * dayMs;
-/** So much of a day must have been read, or its mean is that of some hours alone. */
+/** Readings must cover this fraction of a day, or the day's mean would represent only a few hours. */
 const leastOfDay = 0.5;
 
-/** By series, its means over the last days. */
+/** The daily means of each series over the last few days. */
 export type PastDays = ReadonlyMap<string, readonly DayMean[]>;
 
 export interface Filling {
   readonly perDay: number;
-  /** From now: by the middle of all slopes, and by their quartiles. */
+  /**
+   * The time until the capacity is full, based on the median slope. The earliest and latest times use the quartiles.
+   */
   readonly inMs: number;
   readonly earliestMs: number;
   readonly latestMs: number;
 }
 
 /**
- * Pure. When something will be full if it goes on filling up as it did: the median of the slopes between the means of all days (Theil and Sen), which
- * one odd day does not move. Null where there is no steady growth, or it leads nowhere within a month.
+ * Forecasts when a capacity will be full, using the median of the slopes between all daily means (Theil-Sen estimator),
+ * which a single unusual day does not affect. Returns null if growth is not steady or the capacity will not fill within
+ * 30 days.
  */
 export function fillingOf(days: readonly DayMean[], usedRatio: number): Filling | null {
   const means = days
@@ -43,14 +46,14 @@ export function fillingOf(days: readonly DayMean[], usedRatio: number): Filling 
     : { perDay, inMs, earliestMs: (left / most) * dayMs, latestMs: (left / least) * dayMs };
 }
 
-/** Whatever frees at least half of what was filled will do so again. */
+/** If at least half of the growth was freed again, assume that the cleanup will recur. */
 function isCleanedUp(means: readonly DayMean[]): boolean {
   const steps = means.slice(1).map(({ mean }, at) => mean - (means[at]?.mean ?? mean));
   const total = (sign: 1 | -1): number => steps.reduce((sum, one) => sum + Math.max(0, sign * one), 0);
   return total(-1) >= total(1) / 2;
 }
 
-/** Used shares of what has an end, as their engine says. */
+/** Returns the metrics that the engine marks as the used fraction of a capacity. */
 export function fillingFigures(shown: ShownFigures): readonly Marked[] {
   return markedFigures(shown, ({ fillsUp }) => fillsUp === true);
 }
@@ -91,7 +94,7 @@ export const fillingRules: readonly HealthRule<Filled>[] = [
   {
     code: "assess/FillingUp",
     level: "watch",
-    // Copies of the same data fill up alike: the one that is full first speaks for them.
+    // Replicas of the same data fill up at the same rate, so only the one that will be full first is reported.
     find: ({ shown, days }) => {
       const first = new Map<string, Foretold>();
       for (const one of foretold({ ...shown, nodes: [] }, days))
@@ -101,7 +104,7 @@ export const fillingRules: readonly HealthRule<Filled>[] = [
   },
 ];
 
-/** More would claim to know it better. */
+/** Rounds the times to hours or days, because the forecast is not more precise than that. */
 function inWholeHours({ perDay, ...times }: Filling): Omit<Filling, "perDay"> & { readonly perDay: number } {
   const unitMs = times.inMs < 2 * soonMs ? 3_600_000 : dayMs;
   const rounded = (ms: number): number => Math.max(1, Math.round(ms / unitMs)) * unitMs;

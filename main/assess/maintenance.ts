@@ -1,10 +1,10 @@
 import type { Finding, Subject } from "../../contract/model/health";
 import type { Maintenance } from "../../contract/model/maintenance";
 
-/** By host, where somebody works now. */
+/** The active maintenance windows by host. */
 export type InMaintenance = ReadonlyMap<string, Maintenance>;
 
-/** Pure. Only what lasts at this moment, by the desktop's clock. */
+/** Returns the maintenance windows that have not ended at `nowMs`. */
 export function maintainedAt(all: readonly Maintenance[], nowMs: number): InMaintenance {
   return new Map(all.filter(({ untilMs }) => untilMs > nowMs).map((one) => [one.node, one]));
 }
@@ -15,8 +15,9 @@ export interface PutAside {
 }
 
 /**
- * Pure. What is found of hosts in maintenance, and of their servers, is put aside, and each such host is told of in one finding. What is critical
- * stays, and what is found of the shards, slots or files that such a server has: that somebody works on a host serves no client.
+ * Suppresses findings about hosts in maintenance and their servers, and adds one finding per such host. Critical
+ * findings and confirmed findings about shards, slots or files are not suppressed, because they affect clients
+ * regardless of maintenance.
  */
 export function putAside(
   findings: readonly Finding[],

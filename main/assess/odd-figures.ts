@@ -11,14 +11,14 @@ import {
   type Marked,
 } from "./watched-figures";
 
-/** What was before this round, by series. */
+/** The baselines and recent readings from before this poll, by series. */
 export interface Before {
-  /** At this time of day; null or left out where too little is known of it. */
+  /** The baseline for this time of day; null or absent if there is too little history. */
   readonly usual: ReadonlyMap<string, Range | null>;
   readonly last: LastReadings;
 }
 
-/** A figure as it is now: the middle of its last readings, which one that stands out does not move. */
+/** A metric's current value: the median of its recent readings, which a single spike does not affect. */
 interface Current {
   readonly of: Marked;
   readonly value: number;
@@ -27,7 +27,7 @@ interface Current {
 
 interface Odd {
   readonly one: Current;
-  /** How many times what is usual. */
+  /** The ratio of the value to its baseline. */
   readonly times: number;
   readonly facts: Readonly<Record<string, Fact>>;
 }
@@ -37,12 +37,16 @@ export interface Oddities {
   readonly together: readonly Detection[];
 }
 
-/** Few are compared with nobody: of three one leads, and the other two may be told apart by chance. */
+/**
+ * Peers are compared only in groups of at least this size. With three members, one is the leader and the other two may
+ * differ by chance.
+ */
 const fewestAlike = 4;
 
 /**
- * Pure. What is odd before anything breaks. Of a host only the oddest figure is told, with the next one beside it, and so it is of what rose on
- * many at once. `ailing`: hosts of which something worse is told already.
+ * Detects metric anomalies that may precede a failure. For each host, and for rises on many hosts at once, only the
+ * worst metric is reported, with a mention of the second worst. Hosts in `ailing` already have a more serious finding
+ * and are skipped.
  */
 export function odditiesOf(now: Figures, before: Before, ailing: ReadonlySet<string>): Oddities {
   const together: Odd[] = [];
@@ -58,12 +62,12 @@ export function odditiesOf(now: Figures, before: Before, ailing: ReadonlySet<str
   }
   return {
     alone: [...alone.values()].flatMap((all) => detection(all)),
-    // Whoever does the work of a host that is down has more of it.
+    // A rise on many hosts is expected if they are taking over the work of a host that is down.
     together: ailing.size > 0 ? [] : detection(together, { kind: "cluster" }),
   };
 }
 
-/** Each figure on all that have it, where one of them is high enough to be worth a word at all. */
+/** Groups the current values by metric name, keeping only groups in which some value reaches the anomaly threshold. */
 function currentFigures(now: Figures, { usual, last }: Before): readonly (readonly Current[])[] {
   const seen = withReadings(last, now);
   const byName = new Map<string, Current[]>();
@@ -81,7 +85,10 @@ function isOdd({ of, value }: Pick<Current, "of" | "value">, range: Range): bool
   return isAbove(value, range, of.notableRise);
 }
 
-/** Far above most of its kind and above its own past; where it has too few of its kind, above what any of them ever was at this time of day. */
+/**
+ * Finds values far above both most peers and their own baseline. If there are too few peers, the value must exceed
+ * every server's baseline for this time of day.
+ */
 function oddOnesOf(group: readonly Current[]): readonly Odd[] {
   const owns = group.flatMap(({ own }) => own ?? []);
   const anyOfThem = owns.length === 0 ? null : widest(owns);
@@ -116,7 +123,7 @@ function timesOf({ of, value }: Current, { high }: Range): number {
   return value / Math.max(high, of.notableRise);
 }
 
-/** What clients feel, a server's figure, goes before what its host says. */
+/** Server metrics take priority over host metrics, because clients notice them. */
 function detection(odd: readonly Odd[], subject?: Subject): readonly Detection[] {
   const isOfHost = ({ one }: Odd): number => Number(one.of.subject.kind === "node");
   const [worst, next] = odd.toSorted((a, b) => isOfHost(a) - isOfHost(b) || b.times - a.times);
@@ -131,7 +138,7 @@ function detection(odd: readonly Odd[], subject?: Subject): readonly Detection[]
   ];
 }
 
-/** They say what is unlike itself, and never more than that it is worth a look. */
+/** Anomalies are only hints, so their level never exceeds `watch`. */
 export const oddRules: readonly HealthRule<Oddities>[] = [
   { code: "assess/OddTogether", level: "watch", explains: ["assess/OddFigure"], find: ({ together }) => together },
   { code: "assess/OddFigure", level: "watch", find: ({ alone }) => alone },

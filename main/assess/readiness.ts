@@ -2,19 +2,22 @@ import type { DayMean } from "../../contract/model/history";
 import { irreplaceable, type IfGone } from "../../contract/model/tolerance";
 import type { HealthRule } from "../engine/engine";
 
-/** So little of a day is restarts, and no state it was in. */
+/** Having no failover candidate for up to this fraction of a day is attributed to restarts. */
 const momentsOfDay = 0.1;
 const leastOfDay = 0.5;
 
 export interface Readiness {
   readonly now: readonly IfGone[];
-  /** The look before: what is so for a moment only is nothing to tell. */
+  /** The impacts at the previous poll. A condition seen in only one poll is not reported. */
   readonly before: readonly IfGone[];
-  /** The share of each day in which somebody was there whom nobody could have replaced. */
+  /** The fraction of each day during which some member had no failover candidate. */
   readonly days: readonly DayMean[];
 }
 
-/** What was lost since yesterday without anything having failed: a copy that was removed, paused, or forbidden to take over. */
+/**
+ * Detects redundancy that was lost since yesterday without any failure, such as a replica that was removed, paused or
+ * excluded from failover.
+ */
 export const readinessRules: readonly HealthRule<Readiness>[] = [
   {
     code: "assess/NoSuccessor",

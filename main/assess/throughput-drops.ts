@@ -7,8 +7,9 @@ const minUsualPerSecond = 20;
 const maxShareOfUsual = 0.25;
 
 /**
- * The cluster's throughput has stayed far below the quietest minute that is usual for the time of day. Servers are added up, because
- * a failover only moves traffic between them. Nothing is reported unless every server has both a recent rate and a usual one.
+ * Detects cluster throughput that stays far below the lowest baseline minute for this time of day. The servers' rates
+ * are summed, because a failover only moves traffic between them. Nothing is reported unless every server has both a
+ * recent rate and a baseline.
  */
 export function findThroughputDrops(now: Figures, { usual, last }: Before): readonly Detection[] {
   const all = listThroughput(now).filter(({ figure }) => figure.state !== "none");

@@ -6,23 +6,25 @@ export interface Range {
 }
 
 const hourMs = 3_600_000;
-/** Fewer know no time of day from another. */
+/** Fewer days are not enough to establish a daily pattern. */
 const leastDays = 3;
-/** So many of one weekday speak for it alone. */
+/** With this many samples of the same weekday, other weekdays are ignored. */
 const enoughWeekdays = 2;
-/** A quarter more than usual is a busy day. */
+/** A value 25% above the baseline is just a busy day, so an anomaly starts at 50%. */
 const oddFactor = 1.5;
 
 /**
- * Pure. What a figure was around this time of day: on this weekday once two of them are known, until then on most days and on this weekday.
- * What was odd once does not become usual by that. Null where too few days tell it.
+ * Returns a metric's normal range for this time of day. Once the same weekday has two samples, only those are used;
+ * until then, most days and that weekday are combined. Outlier days are excluded. Returns null if there is too little
+ * history.
  */
 export function usualAt(hours: readonly HourRange[], nowMs: number): Range | null {
   const byDaysAgo = new Map<number, Range>();
   for (const hour of hours) {
     const hoursAgo = Math.floor(nowMs / hourMs) - Math.floor(hour.atMs / hourMs);
     const daysAgo = Math.round(hoursAgo / 24);
-    // An hour before and after: what begins at a full hour does so a moment early or late, and clocks are moved in spring and autumn.
+    // Include the hour before and after, because scheduled jobs start slightly early or late and daylight saving time
+    // shifts the clock.
     if (daysAgo < 1 || Math.abs(hoursAgo - 24 * daysAgo) > 1) continue;
     byDaysAgo.set(daysAgo, widest([hour, byDaysAgo.get(daysAgo) ?? hour]));
   }
@@ -31,12 +33,12 @@ export function usualAt(hours: readonly HourRange[], nowMs: number): Range | nul
   return byDaysAgo.size < leastDays ? null : widest([most([...byDaysAgo.values()]), ...weekdays]);
 }
 
-/** How many of them may stand out without making it usual: a quarter, and nobody among few. */
+/** Returns how many samples may be discarded as outliers: a quarter, or none if there are fewer than four. */
 export function outliers(count: number): number {
   return count < 4 ? 0 : Math.ceil(count / 4);
 }
 
-/** Pure. What all but the highest of them keep to. */
+/** Returns the range that covers all samples except the highest outliers. */
 export function most(ranges: readonly Range[]): Range {
   const byHigh = ranges.toSorted((one, other) => one.high - other.high);
   return widest(byHigh.slice(0, byHigh.length - outliers(byHigh.length)));
@@ -46,7 +48,7 @@ export function widest(ranges: readonly Range[]): Range {
   return { low: Math.min(...ranges.map(({ low }) => low)), high: Math.max(...ranges.map(({ high }) => high)) };
 }
 
-/** Pure. The middle one; of an even number the lower of the two. */
+/** Returns the median; for an even count, the lower of the two middle values. */
 export function median(values: readonly number[]): number {
   return values.toSorted((one, other) => one - other)[Math.floor((values.length - 1) / 2)] ?? NaN;
 }

@@ -2,7 +2,9 @@ import type { Evidence, Figure } from "../../contract/model/figure";
 import type { NamedFigure, Subject } from "../../contract/model/health";
 import { seriesId } from "../../contract/model/history";
 
-/** What an assessment has, and its parts before it is made. */
+/**
+ * The metrics of a cluster's members and nodes. Both a finished assessment and one under construction have this shape.
+ */
 export interface ShownFigures {
   readonly members: readonly {
     readonly member: string;
@@ -17,7 +19,7 @@ export interface Figures extends ShownFigures {
   readonly evidence: readonly Evidence[];
 }
 
-/** One figure of one server or host. */
+/** One metric of one server or host. */
 export interface Marked {
   readonly series: string;
   readonly name: string;
@@ -25,17 +27,20 @@ export interface Marked {
   readonly who: string;
   readonly subject: Subject;
   readonly node: string;
-  /** Only the like are compared: a leader has other work than its followers, and so has its host. */
+  /**
+   * The peer group, based on roles. A leader and its host are not compared with followers, because their workloads
+   * differ.
+   */
   readonly kind: string;
   readonly notableRise: number;
 }
 
-/** Those that are worse the higher they are, as their engine says. */
+/** Returns the metrics for which the engine sets an anomaly threshold. Higher values are worse. */
 export function watchedFigures(shown: ShownFigures): readonly Marked[] {
   return markedFigures(shown, ({ notableRise }) => notableRise !== undefined);
 }
 
-/** Each server's rate of work, for which less is worse. */
+/** Returns each server's throughput metric. Lower values are worse. */
 export function listThroughput({ members }: ShownFigures): readonly Marked[] {
   return markedFigures({ members, nodes: [] }, ({ name }) => /\/figure\.(?:commandRate|requests|messages)$/.test(name));
 }
@@ -74,16 +79,22 @@ interface Seen {
   readonly value: number;
 }
 
-/** By series, the last readings of each watched figure, the newest last. */
+/** The recent readings of each watched metric by series, oldest first. */
 export type LastReadings = ReadonlyMap<string, readonly Seen[]>;
 
 export const readingsCompared = 5;
 /** The current minute and the five before it. */
 export const minutesCompared = 6;
-/** Two readings further apart have a time between them in which nobody looked, as when the desktop slept. A large fleet is read minutes apart. */
+/**
+ * Readings further apart than this indicate a monitoring gap, for example while the computer was asleep. Polls of a
+ * large fleet can be minutes apart.
+ */
 const longestGapMs = 600_000;
 
-/** Pure. One more reading of each; what was not read now begins anew, and what was kept from the round before counts once. */
+/**
+ * Appends the current reading to each series. A series that could not be read starts over, and a cached reading is
+ * counted only once.
+ */
 export function withReadings(before: LastReadings, now: Figures): LastReadings {
   const takenAt = new Map(now.evidence.map((one) => [one.id, one.takenAt]));
   const last = new Map<string, readonly Seen[]>();
@@ -95,7 +106,7 @@ export function withReadings(before: LastReadings, now: Figures): LastReadings {
     const goesOn = sinceMs > 0 && sinceMs <= longestGapMs ? earlier.slice(1 - readingsCompared) : [];
     last.set(series, sinceMs === 0 ? earlier : [...goesOn, { takenAt: atMs, value: figure.value }]);
   }
-  // A drop must last for minutes, so of throughput the highest reading of each minute is kept.
+  // A drop must last for minutes, so only the highest throughput reading of each minute is stored.
   for (const { series, figure } of listThroughput(now)) {
     if (figure.state !== "known" || typeof figure.value !== "number") continue;
     const minuteMs = Math.floor((takenAt.get(figure.evidence) ?? NaN) / 60_000) * 60_000;

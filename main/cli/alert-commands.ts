@@ -18,7 +18,10 @@ const channelOptions: readonly OptionName[] = [
   ...(["level", "cluster", "environment", "quiet-hours", "heartbeat"] as const),
 ];
 
-/** Returns the fields that the options set. `all` clears a filter, and an empty text clears a secret. */
+/**
+ * Returns the channel fields set by the command-line options. The value `all` clears a filter, and an empty string
+ * clears a secret.
+ */
 async function readChannelOptions(context: Context, options: Options): Promise<Partial<Channel>> {
   const { url, key, proxy, from, to, level, cluster, environment, heartbeat, "quiet-hours": quietHours } = options;
   const withoutAll = (values: readonly string[]): readonly string[] => (values.join() === "all" ? [] : values);

@@ -11,14 +11,17 @@ export const approvalOptions: readonly OptionName[] = ["dry-run", "fingerprint",
 
 const exitCodes = { verified: 0, nothingSent: 1, notAchieved: 2, unknown: 3 } as const;
 
-/** Throws UsageError. Called before the cluster is read, so that a mistake costs no time. */
+/**
+ * Throws UsageError if `--dry-run` is combined with an approval option. Runs before the cluster is polled, so that the
+ * mistake is reported immediately.
+ */
 export function checkApprovalOptions(options: Options): void {
   const approval = (["fingerprint", "confirm", "yes"] as const).find((name) => options[name] !== undefined);
   if (options["dry-run"] && approval !== undefined)
     throw new UsageError([sentence("cli/options-conflict", { one: "--dry-run", other: `--${approval}` })]);
 }
 
-/** Reports that nothing was sent, and why. */
+/** Prints why the plan was refused and returns the exit code for "no command was sent". */
 export function refuse(context: Context, reasons: readonly Sentence[], plan: Plan | null = null): number {
   const { parts, tell } = context;
   const blockers = reasons.map((one) => toMessage(context, one));
@@ -28,7 +31,7 @@ export function refuse(context: Context, reasons: readonly Sentence[], plan: Pla
   return exitCodes.nothingSent;
 }
 
-/** Shows a plan, gets it approved, follows its run and returns the exit code of the verified outcome. */
+/** Prints a plan, obtains approval, follows the run to its end and returns the exit code for its outcome. */
 export async function approvePlan(
   context: Context,
   cluster: string,
@@ -41,7 +44,7 @@ export async function approvePlan(
   const { plan } = reply.value;
   const blockers = await findClusterBlockers(context, plan.clusterId, plan.undoes);
   if (blockers.length > 0 && !options["dry-run"]) return refuse(context, blockers, plan);
-  // With --json, standard output is for the result, and the operator still has to see what is approved.
+  // With --json, standard output is reserved for the result, so the plan is shown on standard error.
   const show = isJson ? parts.err : parts.out;
   if (!(isJson && options["dry-run"])) formatPlan(tell, plan, cluster).forEach((line) => show(line));
   if (options["dry-run"]) {
@@ -75,7 +78,10 @@ export async function approvePlan(
   }
 }
 
-/** A run that was rolled back is `undone`, which is a success only if an undo was asked for. */
+/**
+ * Returns the exit code for a run. A rolled-back run (`undone`) counts as a success only if the operator requested the
+ * rollback.
+ */
 export function chooseExitCode({ state }: RunRecord, goal: "done" | "undone"): number {
   if (state === goal) return exitCodes.verified;
   if (state === "refused") return exitCodes.nothingSent;
@@ -83,8 +89,9 @@ export function chooseExitCode({ state }: RunRecord, goal: "done" | "undone"): n
 }
 
 /**
- * Pure. The text that confirms the plan for the runner, the reason why the options do not approve it, or null if the operator must be asked.
- * A fingerprint does not cover how often the recovery has run, so a script that loops is stopped by the text that counts its runs.
+ * Derives the plan's confirmation text from the options. Returns an error message if the options do not approve the
+ * plan, or null if the operator must be prompted. A frequently repeated recovery also requires `--confirm` with text
+ * that includes the run count, because the fingerprint alone would not stop a looping script.
  */
 export function confirmByOptions(plan: Plan, { fingerprint, confirm, yes }: Options): string | Sentence | null {
   const text = plan.confirmation.kind === "type" ? plan.confirmation.text : "";
@@ -112,7 +119,10 @@ interface Follower {
   close(): void;
 }
 
-/** Listens from before the approval, so that no change is missed. The first Ctrl-C stops the run after its current step; the second leaves. */
+/**
+ * Follows a run's progress. Subscribes before the approval so that no update is missed. The first Ctrl-C stops the run
+ * after its current step; the second exits the command.
+ */
 function followRuns(context: Context, { clusterId }: Plan, show: (line: string) => void): Follower {
   const { core, parts, tell } = context;
   const changes: RunRecord[] = [];
@@ -136,7 +146,7 @@ function followRuns(context: Context, { clusterId }: Plan, show: (line: string) 
     let shown = begun;
     let isStopAsked = false;
     for (;;) {
-      // An undo adds to the record of its run; an earlier change of that record has fewer operator events.
+      // A rollback appends to the original run's record, so skip stale updates, which have fewer operator events.
       for (const run of changes
         .splice(0)
         .filter((one) => one.runId === runId && one.acts.length >= begun.acts.length)) {
@@ -165,7 +175,7 @@ function followRuns(context: Context, { clusterId }: Plan, show: (line: string) 
   };
 }
 
-/** Ends the command unless this process, or the one it is connected to, may write the journal. */
+/** Fails the command unless this process, or the process it is connected to, can write the journal. */
 export async function requireJournal(context: Context): Promise<void> {
   const { barred } = await ask(context, "recovery:journal", undefined);
   if (barred !== null) fail(context, barred);

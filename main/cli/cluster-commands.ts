@@ -33,7 +33,10 @@ function splitAssignment(word: string): readonly [name: string, value: string] {
   return [name, value.join("=")];
 }
 
-/** Text that is not a value of the setting's kind stays text, and the core refuses it with the reason. */
+/**
+ * Converts text to the setting's type. Invalid text is returned unchanged, so that the core rejects it with a specific
+ * error.
+ */
 function parseSetting(field: MemberSetting | undefined, text: string): SettingValue {
   if (field?.kind === "number" && /^\d+$/.test(text)) return Number(text);
   return field?.kind === "flag" && /^(true|false)$/.test(text) ? text === "true" : text;
@@ -84,7 +87,7 @@ export const automaticCommand: CoreCommand = {
   examples: ["automatic orders", "automatic orders start=on fail-over=dry-run"],
   access: "read",
   run: async (context, [cluster = "", ...words]) => {
-    // All are checked first, so that a mistake in the last one changes nothing.
+    // Validate all arguments first, so that an invalid one cannot cause a partial change.
     const changes = words.map(splitAssignment).map(([kind, mode]) => ({
       kind: chooseValue("KIND", kind, automaticKinds),
       mode: chooseValue(kind, mode, [...automaticModes, "off"]),
@@ -100,7 +103,10 @@ export const automaticCommand: CoreCommand = {
   },
 };
 
-/** A server has no Settings page on which to leave read-only mode, which a damaged preferences file turns on. */
+/**
+ * Shows or changes preferences. A corrupt preferences file turns on read-only mode, and a server has no Settings page
+ * for turning it off.
+ */
 export const preferencesCommand: CoreCommand = {
   name: "preferences",
   arguments: "[name=value...]",

@@ -19,7 +19,7 @@ import { formatHeadline } from "./run-text";
 /** Runs one command line and returns its exit code. Never rejects: an internal failure is exit code 3. */
 export async function runCommand(argv: readonly string[], given: CommandParts): Promise<number> {
   const words = splitWords(argv);
-  // These are read first, because they decide how a mistake in the rest is reported.
+  // Read the language and output options first, because they determine how errors in the other arguments are reported.
   const asked = words.options.findLast((one) => one.startsWith("--language="))?.slice("--language=".length) ?? "en";
   const output = createOutput(given, languageSchema.catch("en").parse(asked), {
     isJson: words.options.includes("--json"),
@@ -91,7 +91,8 @@ async function openCore(
     fail(output, sentence("cli/no-data-directory", { directory }));
   const access = command.access === "recover" && options["dry-run"] ? "plan" : command.access;
   if (access === "recover" || access === "plan") {
-    // The process that holds the journal may be the newer version, and would write to the directory on this one's behalf.
+    // Reject data from a newer version first, because the process that holds the journal may be that version and would
+    // write on this process's behalf.
     const newer = findNewerData(directory, { skipDatabases: true });
     if (newer !== null) throw newer;
     const running = await connectToRunningCore(directory);
@@ -121,7 +122,10 @@ async function openCore(
   return core;
 }
 
-/** The process that takes the journal rolls back what an interrupted run left between two steps. That must be seen, and not be cut off. */
+/**
+ * Waits for the rollback of an interrupted run, which starts when this process locks the journal. Prints progress and
+ * keeps the command from exiting mid-rollback.
+ */
 async function waitForRollback({ parts, tell }: Output, core: ReturnType<typeof createCore>): Promise<void> {
   let lastLine = "";
   const stopListening = core.onEvent((name, payload) => {
@@ -132,7 +136,7 @@ async function waitForRollback({ parts, tell }: Output, core: ReturnType<typeof 
   await core.resumed.finally(stopListening);
 }
 
-/** False for any other problem with the path: the core reports that when it opens the directory. */
+/** Returns true only if the path does not exist. The core reports other errors when it opens the directory. */
 function isMissing(path: string): boolean {
   try {
     statSync(path);

@@ -1,4 +1,7 @@
-/** The first word of every command. The app's program imports this, and not the commands, to decide whether to open a window. */
+/**
+ * The first word of every command. The Electron entry point imports this list, without the command implementations, to
+ * decide whether to open a window.
+ */
 export const commands: readonly string[] = [
   ...["status", "check", "report", "watch", "doctor", "actions", "recover", "failover", "switchover", "runs"],
   ...[
@@ -31,8 +34,9 @@ const options = [
 const isOption = (one: string): boolean => options.includes(one.split("=")[0] ?? "");
 
 /**
- * Pure. The command the app's program was started with, such as `report db --format pdf`; null where a window is to be opened. Of an installed app
- * any other word is a command too, one that is mistyped: a monitoring plugin would take an open window for a good end.
+ * Returns the CLI command in the app's arguments, such as `report db --format pdf`, or null if a window should open. An
+ * installed app also treats an unknown word as a mistyped command, because a monitoring plugin would mistake an opened
+ * window for success.
  */
 export function commandIn(args: readonly string[], isInstalled: boolean): readonly string[] | null {
   const at = args.findIndex((one) => isOption(one) || !one.startsWith("-"));

@@ -12,7 +12,7 @@ const allOptions: readonly (readonly [string, OptionDefinition])[] = Object.entr
 
 const isPath = (value: string | undefined): boolean => value === "file" || value === "directory";
 
-/** What the first argument of a command is: `cluster`, `file`, and so on. */
+/** Returns the name of a command's first argument, such as `cluster` or `file`. */
 function nameFirstArgument({ arguments: operands }: CommandDefinition): string {
   return /[a-z]+/.exec(operands)?.[0] ?? "";
 }
@@ -23,7 +23,10 @@ function listSubcommands(all: readonly CommandDefinition[], parent: string): rea
   return names.filter((name) => !name.includes(" "));
 }
 
-/** Cluster names come from `evenkeel list` and are compared as text; `compgen -W` would expand what they contain. */
+/**
+ * Builds the bash completion script. Cluster names from `evenkeel list` are compared as plain text, because `compgen
+ * -W` would expand shell syntax in them.
+ */
 function writeBash(all: readonly CommandDefinition[]): string {
   const flags = (names: readonly OptionName[]): string => names.map((name) => `--${name}`).join(" ");
   const withValue = allOptions.filter(([, { value }]) => value !== undefined);
@@ -100,7 +103,7 @@ function writeFish(all: readonly CommandDefinition[]): string {
   return `${["-f", top, ...globalOptions.map(describeOption), ...ofCommands].map(complete).join("\n")}\n`;
 }
 
-/** `listCommands` is called late, because the registry contains this command. */
+/** Defines the `completion` command. `listCommands` is called lazily because the registry contains this command. */
 export function defineCompletion(listCommands: () => readonly CommandDefinition[]): PlainCommand {
   return {
     name: "completion",

@@ -11,47 +11,50 @@ export interface CommandParts {
   readonly standardDirectory: string;
   readonly out: (line: string) => void;
   readonly err: (line: string) => void;
-  /** Writes bytes to standard output as they are. Default: as text, through `out`. */
+  /** Writes raw bytes to standard output. If omitted, the bytes are printed as text through `out`. */
   readonly write?: (bytes: Buffer) => void;
-  /** Left out where nothing is there to draw it: in plain Node. */
+  /** Renders a PDF. Omitted in plain Node.js, which has no renderer. */
   readonly printPdf?: ShellPort["printPdf"];
-  /** Settles when the process is asked to end. Left out: at once. */
+  /** Resolves when the process receives a termination signal. If omitted, the command does not wait. */
   readonly untilEnded?: () => Promise<void>;
-  /** Whether standard output may carry colours. */
+  /** Whether ANSI colours may be written to standard output. */
   readonly hasColour?: boolean;
-  /** Asks the operator. Left out: nobody can be asked. */
+  /** Prompts the operator for input. Omitted if prompting is not possible. */
   readonly input?: Input;
   /** Calls `interrupted` instead of exiting on Ctrl-C or SIGTERM, and survives a hangup, until the returned function is called. */
   readonly trapSignals?: (interrupted: () => void) => () => void;
 }
 
 export interface Input {
-  /** Secrets are only asked for on a terminal. */
+  /** Whether input comes from a terminal. Secrets are prompted for only on a terminal. */
   readonly isTerminal: boolean;
-  /** Null at the end of input, on Ctrl-C, or when `signal` aborts. */
+  /** Reads one line. Returns null at the end of input, on Ctrl-C, or when `signal` aborts. */
   read(prompt: string, options: { readonly isSecret: boolean; readonly signal: AbortSignal }): Promise<string | null>;
 }
 
-/** Something in the way, already said in full; the command ends with 3. */
+/** Thrown after an error has been printed, to make the command exit with code 3. */
 export class Stop extends Error {}
 
-/** A mistake in the command line. The command exits with 3 and points to its help. */
+/** An invalid command line. The command exits with code 3 and refers the user to its help. */
 export class UsageError extends Error {
   constructor(readonly problems: readonly Sentence[]) {
     super(problems.map(({ code }) => code).join(", "));
   }
 }
 
-/** What a command prints with. With `--json`, standard output carries only what is given to `data`. */
+/**
+ * The output functions available to a command. With `--json`, only values passed to `data` are written to standard
+ * output.
+ */
 export interface Output {
-  /** `out` and `err` keep each text on one line and make control characters visible. */
+  /** The process's I/O functions. `out` and `err` print each text on one line and escape control characters. */
   readonly parts: CommandParts;
   readonly tell: (one: Sentence) => string;
   readonly language: Language;
   readonly isJson: boolean;
   /** Prints a value as one line of JSON if `--json` was given. */
   readonly data: (value: unknown) => void;
-  /** Prints a line that is already safe for a terminal, and may hold colours. */
+  /** Prints a line without escaping it. The line must already be safe for a terminal and may contain colour codes. */
   readonly styled: (line: string) => void;
 }
 
@@ -65,7 +68,10 @@ export async function ask<N extends RequestName>(context: Context, name: N, argu
   return reply.ok ? reply.value : fail(context, reply.sentence);
 }
 
-/** Ends the command with 3. The reason is the first line on standard output, which is what a monitoring system shows. */
+/**
+ * Fails the command with exit code 3. The reason is printed as the first line of standard output, which monitoring
+ * systems display.
+ */
 export function fail({ parts, tell, data }: Output, reason: Sentence, ...more: readonly Sentence[]): never {
   const message = [reason, ...more].map(tell).reduce(joined);
   data({ error: { code: reason.code, message } });
@@ -73,7 +79,10 @@ export function fail({ parts, tell, data }: Output, reason: Sentence, ...more: r
   throw new Stop();
 }
 
-/** Throws UsageError for a value of an argument or option. `expected` is literal text or a message code. */
+/**
+ * Throws UsageError for an invalid argument or option value. `expected` is literal text, a message code or a list of
+ * valid choices.
+ */
 export function refuseValue(name: string, value: string, expected: string | readonly string[]): never {
   const isList = typeof expected !== "string";
   throw new UsageError([
@@ -90,7 +99,7 @@ export async function clusterNamed(context: Context, name: string): Promise<stri
   const fleet = await ask(context, "fleet:read", undefined);
   const cluster = fleet.find((one) => one.name === name || one.clusterId === name);
   if (cluster !== undefined) return cluster.clusterId;
-  // What is not known of a damaged inventory may have been in it, until one is written again.
+  // If the inventory file was corrupt and has not been rewritten yet, the unknown cluster may have been lost with it.
   const damage = (await ask(context, "damage:read", undefined)).find(
     ({ file }) => file === "inventory.json" && !existsSync(join(context.directory, file)),
   );
@@ -106,7 +115,7 @@ export async function assessed(context: Context, name: string): Promise<Assessme
   return assessment ?? fail(context, sentence("request/nothing-read-yet", { cluster: name }));
 }
 
-/** Chinese puts no space after a full stop. */
+/** Joins two sentences with a space, or without one after Chinese punctuation. */
 export function joined(seen: string, toDo: string): string {
   return /[。？]$/.test(seen) ? `${seen}${toDo}` : `${seen} ${toDo}`;
 }

@@ -6,14 +6,17 @@ import { languageSchema } from "../../contract/i18n/message";
 import type { Context, Output } from "./context";
 
 export interface OptionDefinition {
-  /** What help shows for its value; left out for a switch. */
+  /** The placeholder that help shows for the option's value. Omitted for a boolean flag. */
   readonly value?: string;
-  /** For help and completion. The command checks the value, so that each keeps its own message. */
+  /**
+   * The valid values, used only for help and completion. Each command validates the value itself so that it can report
+   * its own error message.
+   */
   readonly choices?: readonly string[];
   readonly isRepeatable?: true;
 }
 
-/** Every option, by its name without the dashes. Its help text is the message cli/option.NAME. */
+/** All options, keyed by name without the leading dashes. An option's help text is the message cli/option.NAME. */
 export const optionDefinitions = {
   data: { value: "directory" },
   "ssh-config": { value: "file" },
@@ -82,41 +85,52 @@ type OptionValue<D> = D extends { isRepeatable: true }
   : D extends { value: string }
     ? string
     : true;
-/** The options that were given. */
+/** The parsed options of a command line. */
 export type Options = { readonly [N in OptionName]?: OptionValue<(typeof optionDefinitions)[N]> };
 
 interface Described {
-  /** `check`, or `runs show`. Its help text is the messages cli/about.NAME and, if there is one, cli/details.NAME, with `.` for the space. */
+  /**
+   * The command name, such as `check` or `runs show`. Its help text comes from the messages cli/about.NAME and
+   * (optionally) cli/details.NAME, with spaces in NAME replaced by `.`.
+   */
   readonly name: string;
-  /** In commander's notation: `<cluster> [member...]`. */
+  /** The positional arguments in commander's notation, such as `<cluster> [member...]`. */
   readonly arguments: string;
   readonly options: readonly OptionName[];
-  /** Each without the leading `evenkeel`. */
+  /** Example command lines, without the leading `evenkeel`. */
   readonly examples: readonly string[];
 }
 
-/** Positional arguments in order; the required ones are present. */
+/**
+ * Runs a command and returns its exit code. `args` lists the positional arguments in order; required ones are always
+ * present.
+ */
 type Run<C> = (context: C, args: readonly string[], options: Options) => Promise<number> | number;
 
 /**
- * What a command needs of the data directory:
- * - `read`: a core of its own that cannot change a cluster.
- * - `watch`: a core that holds the journal, polls and starts automatic recoveries.
- * - `recover`: the core of the app or `watch` if one is running, else a core of its own that holds the journal.
- * - `plan`: the same, but a core of its own takes no lock and cannot send a step.
+ * The access that a command needs to the data directory:
+ * - `read`: starts its own core, which cannot change a cluster.
+ * - `watch`: starts a core that locks the journal, polls and runs automatic recoveries.
+ * - `recover`: uses the running core of the app or `watch`, or else starts one that locks the journal.
+ * - `plan`: like `recover`, but its own core takes no lock and cannot run a step.
  */
 export type Access = "read" | "watch" | "recover" | "plan";
 
 export interface CoreCommand extends Described {
   readonly access: Access;
-  /** It may start a new data directory. For other commands a `--data` that does not exist is a mistake. */
+  /**
+   * Set if the command may create a new data directory. Other commands fail if the `--data` directory does not exist.
+   */
   readonly createsDirectory?: true;
-  /** It asks for passwords on a terminal. Commands that scripts ran before this existed never ask. */
+  /**
+   * Set if the command prompts for passwords on a terminal. Other commands never prompt, so that existing scripts do
+   * not block.
+   */
   readonly asksForSecrets?: true;
   readonly run: Run<Context & { readonly files: ChosenFiles }>;
 }
 
-/** What the core gets where the app would open a file dialog. */
+/** The paths given to the core in place of the result of a file dialog. */
 export interface ChosenFiles {
   savePath: string | null;
   openPath: string | null;

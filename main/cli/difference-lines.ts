@@ -5,7 +5,10 @@ import { visible } from "../../contract/logic/visible";
 
 type Tell = (one: Sentence) => string;
 
-/** An import's preview in lines, as `diff` would write it: `+` new, `~` changed, `-` gone, `=` kept, `!` not read, `?` not taken over. */
+/**
+ * Formats an import preview like a diff: `+` added, `~` changed, `-` removed, `=` retained, `!` unreadable, `?`
+ * ignored.
+ */
 export function differenceLines(preview: ImportPreview, tell: Tell): readonly string[] {
   const { added, changed, gone, unchangedCount, unreadable, notTaken } = preview;
   const shown = (value: string | null): string => (value === null || value === "" ? "-" : value);
@@ -29,12 +32,12 @@ export function differenceLines(preview: ImportPreview, tell: Tell): readonly st
   return [...lines.map((line) => visible(line.replaceAll("\n", "\\n"))), tell(counts)];
 }
 
-/** Says which format and encoding were assumed, and how the columns of a table were understood. */
+/** Describes the detected format and encoding, and how the table's columns were interpreted. */
 export function describeReading(
   { format, encoding, columns, added, unchangedCount }: ImportPreview,
   tell: Tell,
 ): readonly string[] {
-  // Without any of these, the file could not be opened.
+  // If there is no encoding, column or host, the file could not be opened.
   if (encoding === null && columns.length + added.length + unchangedCount === 0) return [];
   const meanings = columns.flatMap(({ heading, meaning, example }, index) =>
     heading === "" && example === "" ? [] : [`${heading || index + 1}=${meaning}`],

@@ -25,7 +25,9 @@ export function toServiceAccess(options: Options): ServiceAccess {
   return { user, certFile, keyFile };
 }
 
-/** Exits with 1 if the discovery was incomplete, and with 3 if it found no member. */
+/**
+ * Rediscovers a cluster's members. Returns exit code 1 if the discovery was incomplete, or 3 if no member was found.
+ */
 async function discoverAgain(context: Context, name: string, options: Options): Promise<number> {
   const { parts, tell } = context;
   const { add = [], remove = [], user, "dry-run": isDryRun = false } = options;
@@ -68,7 +70,7 @@ export function parseHostFor(context: Context, values: readonly string[]): Addre
   return Object.fromEntries(pairs);
 }
 
-/** Names on standard error each host that the operator did not type, before it is connected to. */
+/** Prints to standard error each host that discovery found on its own, before connecting to that host. */
 export function printHostsTried({ core, parts, tell }: Context, discoveryId: string): void {
   core.onEvent((name, payload) => {
     if (name !== "discovery:progress") return;

@@ -19,7 +19,10 @@ export const doctorCommand: CoreCommand = {
   run: (context, [name = ""]) => doctor(context, name),
 };
 
-/** Exits with 0 if nothing is missing, 1 if something is, and 3 if nothing could be checked. */
+/**
+ * Checks the prerequisites for recovery. Returns exit code 0 if all are met, 1 if any is missing, or 3 if none could be
+ * checked.
+ */
 async function doctor(context: Context, name: string): Promise<number> {
   const { parts, tell } = context;
   const preflight = await ask(context, "preflight:run", { clusterId: await clusterNamed(context, name) });
@@ -46,7 +49,10 @@ async function doctor(context: Context, name: string): Promise<number> {
   return code;
 }
 
-/** For `add`. Writes to standard error only and never fails the command, because scripts rely on its output and exit code. */
+/**
+ * Prints the preflight summary after `add`. Writes only to standard error and never fails the command, because scripts
+ * rely on the output and exit code of `add`.
+ */
 export async function printPreflightSummary(context: Context, clusterId: string): Promise<void> {
   const { core, parts, tell } = context;
   const reply = await core.handle("preflight:run", { clusterId });

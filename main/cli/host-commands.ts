@@ -11,7 +11,7 @@ import { parseHostFor, printHostsTried, printProblems, toServiceAccess } from ".
 import { printPreflightSummary } from "./doctor-command";
 import { toMessage } from "./output";
 
-/** As they are typed. */
+/** Maps the values of `--transport` to the stored transport names. */
 const transports: Readonly<Record<string, Transport>> = { auto: "auto", builtin: "built-in", system: "system" };
 
 export const addCommand: CoreCommand = {
@@ -37,7 +37,7 @@ export const addCommand: CoreCommand = {
     const service = toServiceAccess(options);
     const found = await ask(context, "discovery:start", { discoveryId, login, service, addressHosts });
     printProblems(context, found);
-    // If something was found and could not be read, that is the reason.
+    // If a service was detected but could not be queried, report that problem as the reason.
     if (found.clusters.length === 0)
       return fail(context, found.problems[0] ?? sentence("discover/nothing", { node: host }));
     const added: { clusterId: string; name: string; engine: string; members: string[] }[] = [];
@@ -69,7 +69,10 @@ function parsePort({ parts, tell }: Context, port: string): number {
   throw new Stop();
 }
 
-/** Changes the login of one host or of all, and lists them. An empty value goes back to ssh_config. */
+/**
+ * Lists SSH logins and optionally changes them for one host or all hosts. An empty value restores the ssh_config
+ * default.
+ */
 export const loginCommand: CoreCommand = {
   name: "login",
   arguments: "<cluster> [host]",
@@ -105,7 +108,7 @@ export const loginCommand: CoreCommand = {
   },
 };
 
-/** Exits as diff does: 0 if nothing is left to do, 1 if something is; 3 if the file was not read. */
+/** Parses a `--column` value of the form COLUMN=MEANING. Throws UsageError if the value is invalid. */
 function parseColumnChoice(text: string): ColumnChoice {
   const [, column, meaning] = /^(.{1,100})=(.*)$/.exec(text) ?? [];
   if (column === undefined || meaning === undefined) return refuseValue("--column", text, "cli/expected.column");
@@ -139,7 +142,7 @@ export const importCommand: CoreCommand = {
     if (isApplied)
       parts.out(tell(sentence("cli/imported", { ...(await ask(context, "hosts:accept-import", { importId })) })));
     else if (changeCount > 0) parts.out(tell(sentence("cli/import-waits")));
-    // Last and on standard error, because scripts read the lines above.
+    // Print the format details last and to standard error, because scripts parse the lines above.
     for (const line of describeReading(preview, tell)) parts.err(line);
     const describe = ({ file, line, what }: ImportProblem): object => ({ file, line, ...toMessage(context, what) });
     context.data({

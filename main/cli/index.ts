@@ -7,7 +7,10 @@ import { version } from "../../package.json";
 
 const errors = openErrorOutput();
 
-/** Node would exit with 1, which a monitoring system reads as WARNING. */
+/**
+ * Reports an uncaught error and exits with code 3 (UNKNOWN). Node's default code, 1, would mean WARNING to a monitoring
+ * system.
+ */
 function crash(error: unknown): void {
   const message = error instanceof Error ? error.message : String(error);
   process.stdout.write(`EVENKEEL UNKNOWN - ${message.split("\n")[0] ?? ""}\n`);
@@ -17,25 +20,26 @@ function crash(error: unknown): void {
 process.on("uncaughtException", crash);
 
 let isOutputLost = false;
-// A reader that has left (`| head`, a closed terminal) must not end a recovery. A full disk must not pass for success.
+// Ignore a closed pipe or terminal (such as `| head`), which must not abort a recovery. Any other write error, such as
+// a full disk, makes the command fail.
 process.stdout.on("error", ({ code }: NodeJS.ErrnoException) => (isOutputLost ||= code !== "EPIPE" && code !== "EIO"));
 errors.on("error", () => undefined);
 
-/** Set when the installed app runs the command, which can then print a PDF. */
+/** The port to Electron's main process, which renders PDFs. Defined only if the installed app runs the command. */
 const port = process.parentPort as typeof process.parentPort | undefined;
 const shell = port && createShellDesk((message) => port.postMessage(message));
 port?.on("message", ({ data }: { data: ToCore }) => {
   if (data.kind === "shell-answer") shell?.heard(data.id, data.answer);
 });
 
-// Electron passes on only an exit code, so a command that a signal ends must not look like one that succeeded.
+// Electron reports only an exit code, so exit with 3 on a signal to distinguish it from success.
 for (const signal of port === undefined ? [] : ["SIGINT", "SIGTERM", "SIGHUP"])
   process.on(signal, () => {
     if (process.listenerCount(signal) === 1) process.exit(3);
   });
 
 async function main(): Promise<void> {
-  // Loaded only now, so that a failure while loading is a crash like any other.
+  // Import dynamically, so that an error during module loading also reaches the crash handler.
   const { runCommand } = await import("./command");
   const exitCode = await runCommand(process.argv.slice(2), {
     version,
@@ -53,7 +57,7 @@ async function main(): Promise<void> {
     input: openInput(port === undefined, errors),
     trapSignals,
   });
-  // Writes to a pipe can be asynchronous, and process.exit() would drop them.
+  // Flush standard output first, because writes to a pipe can be asynchronous and process.exit() would drop them.
   await new Promise((resolve) => process.stdout.write("", () => setImmediate(resolve)));
   process.exit(isOutputLost ? 3 : exitCode);
 }

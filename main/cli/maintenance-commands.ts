@@ -7,11 +7,14 @@ import { toMessage } from "./output";
 import { pluginWords } from "./status-commands";
 import { suggest } from "./suggest";
 
-/** As monitoring plugins exit; 1 if something has to be done first or at once. */
+/**
+ * The monitoring-plugin exit code for each verdict. Code 1 means that action is needed before or right after stopping
+ * the host.
+ */
 const verdictCodes: Readonly<Record<Verdict, number>> = { ok: 0, after: 1, watch: 1, critical: 2, unknown: 3 };
 const maxMaintenanceDays = 30;
 
-/** For scripts that reboot hosts one by one. */
+/** Reports whether a host can be stopped safely. Intended for scripts that reboot hosts one at a time. */
 export const mayStopCommand: CoreCommand = {
   name: "may-stop",
   arguments: "<host>",
@@ -21,7 +24,7 @@ export const mayStopCommand: CoreCommand = {
   run: async (context, [node = ""]) => {
     const { parts, tell } = context;
     const fleet = await ask(context, "fleet:read", undefined);
-    // All at once: the first reading must not be stale when the last one arrives.
+    // Poll all clusters in parallel, so that the first result is not stale when the last one arrives.
     const read = await Promise.all(
       fleet.filter(({ nodes }) => nodes.includes(node)).map(({ clusterId }) => assessed(context, clusterId)),
     );
@@ -68,7 +71,7 @@ export const maintenanceCommand: CoreCommand = {
     else {
       const forMs = parseDurationMs("--for", options.for ?? "1h", maxMaintenanceDays, "cli/expected.duration");
       if (reason === "") throw new UsageError([sentence("cli/missing-option", { name: "--reason" })]);
-      // The roles that its servers have now are the ones to restore afterwards.
+      // Poll the host's clusters first, to record the roles that should be restored after the maintenance.
       const fleet = await ask(context, "fleet:read", undefined);
       const concerned = fleet.filter(({ nodes }) => nodes.includes(node));
       await Promise.all(concerned.map(({ clusterId }) => assessed(context, clusterId)));

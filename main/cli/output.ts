@@ -5,13 +5,16 @@ import { visible } from "../../contract/logic/visible";
 import { catalogues } from "../core/catalogue";
 import type { CommandParts, Output } from "./context";
 
-/** `finish` must be called with the exit code: with `--json`, a command that printed no data prints its text as JSON then. */
+/**
+ * Creates a command's output functions. The caller must call `finish` with the exit code: with `--json`, it prints the
+ * buffered text as JSON if the command printed no data.
+ */
 export function createOutput(
   given: CommandParts,
   language: Language,
   { isJson, isPlain }: { readonly isJson: boolean; readonly isPlain: boolean },
 ): Output & { readonly finish: (exitCode: number) => void } {
-  /** What would have been printed without `--json`; null once data was printed. */
+  /** Text lines buffered in `--json` mode. Null once JSON data has been printed. */
   let held: string[] | null = [];
   let lastError = "";
   const data = (value: unknown): void => {
@@ -25,7 +28,7 @@ export function createOutput(
     parts: {
       ...given,
       hasColour: given.hasColour === true && !isPlain && !isJson,
-      // Output quotes hosts and clusters: a line stays one line, whatever they call themselves.
+      // Escape newlines and control characters, because the output contains untrusted host and cluster names.
       out: (line) => styled(toOneLine(line)),
       err: (line) => given.err((lastError = toOneLine(line))),
       write: (bytes) => {
@@ -50,7 +53,10 @@ export function toOneLine(text: string): string {
   return visible(text).replaceAll("\n", "\\u{a}");
 }
 
-/** JSON.stringify leaves C1 controls and direction marks as they are, and a terminal would act on them. */
+/**
+ * Encodes JSON and also escapes C1 control characters and direction marks, which JSON.stringify keeps and a terminal
+ * would interpret.
+ */
 function encodeJson(value: unknown): string {
   return JSON.stringify(value).replace(/[\u007f-\u009f\u200e\u200f\u2028-\u202e\u2066-\u2069]/g, (character) => {
     return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
@@ -61,7 +67,7 @@ export interface Message extends Sentence {
   readonly text: string;
 }
 
-/** A message for `--json`: scripts match `code` and `facts`, people read `text`. */
+/** Converts a message for `--json` output: `code` and `facts` are for scripts, and `text` is for display. */
 export function toMessage({ tell }: Output, one: Sentence): Message {
   return { code: one.code, facts: one.facts, text: tell(one) };
 }
@@ -93,7 +99,7 @@ export function printTable({ parts, styled }: Output, rows: readonly (readonly C
   }
 }
 
-/** Terminal columns: East Asian wide and full-width characters take two. */
+/** Returns the width of a text in terminal columns. East Asian wide and full-width characters take two columns. */
 export function measureWidth(text: string): number {
   const wide = text.match(/[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60]/g);
   return text.length + (wide?.length ?? 0);

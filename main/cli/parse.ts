@@ -19,16 +19,16 @@ export type Parsed =
 
 const definitions: Readonly<Record<string, OptionDefinition | undefined>> = optionDefinitions;
 
-/** A command line, split before it is parsed. */
+/** A command line split into positional arguments and options, before parsing. */
 export interface Words {
   readonly positionals: readonly string[];
-  /** Each as `--name` or `--name=value`. */
+  /** The options, each in the form `--name` or `--name=value`. */
   readonly options: readonly string[];
 }
 
 /**
- * Options may stand anywhere, also before the command, which commander allows only for global ones. A value that looks like a long option
- * is not taken, so `--reason --data x` is an error and not a reason.
+ * Separates options from positional arguments, so that any option may precede the command (commander allows that only
+ * for global options). A value starting with `--` is not consumed, so `--reason --data x` is an error.
  */
 export function splitWords(argv: readonly string[]): Words {
   const [positionals, options, rest]: [string[], string[], string[]] = [[], [], [...argv]];
@@ -47,7 +47,7 @@ function takesValue(flag: string): boolean {
   return flag.startsWith("--") && definitions[flag.slice(2)]?.value !== undefined;
 }
 
-/** The longest command name that the positionals start with. */
+/** Returns the command with the longest name that matches the leading positional arguments. */
 export function findCommand(
   all: readonly CommandDefinition[],
   positionals: readonly string[],
@@ -57,7 +57,7 @@ export function findCommand(
   return named(2) ?? named(1);
 }
 
-/** Throws UsageError. */
+/** Parses a command line. Throws UsageError if it is invalid. */
 export function parseCommandLine(all: readonly CommandDefinition[], words: Words, tell: Output["tell"]): Parsed {
   const isHelpCommand = words.positionals[0] === "help";
   const wantsHelp = isHelpCommand || words.options.some((one) => one === "--help" || one === "-h");
@@ -91,7 +91,10 @@ export function parseCommandLine(all: readonly CommandDefinition[], words: Words
   return { kind: "run", command: definition, args, options: Object.fromEntries(given) };
 }
 
-/** commander's messages are English only. Each quotes the word that it is about. */
+/**
+ * Converts a commander error, which is English only, into translatable messages. The offending argument is taken from
+ * the quoted part of the error text.
+ */
 function explain(
   { code, message }: CommanderError,
   definition: CommandDefinition,

@@ -11,7 +11,10 @@ import type { Options } from "./definition";
 
 const writeEveryMs = 15_000;
 
-/** Starts what the options ask for, and returns the function that stops it. Ends the command if it cannot start. */
+/**
+ * Starts the metrics endpoint and the file writer, as selected by the options, and returns a function that stops them.
+ * Fails the command if either cannot start.
+ */
 export async function publishMetrics(context: Context, options: Options): Promise<() => void> {
   const { "metrics-listen": address, "metrics-file": path } = options;
   const stopServing = address === undefined ? null : await serveMetrics(context, address);
@@ -72,7 +75,8 @@ async function writeMetrics(context: Context, path: string): Promise<() => void>
   if (!path.endsWith(".prom")) refuseValue("--metrics-file", path, "cli/expected.prom-file");
   const describe = (error: unknown): ReturnType<typeof sentence> =>
     sentence("cli/metrics-not-written", { path, problem: describeError(error) });
-  // The collector must never see half a file. It runs under another account, so the file keeps the default mode.
+  // Write to a temporary file and rename it, so that the collector never reads a partial file. The file keeps the
+  // default permissions because the collector runs as another user.
   const write = async (): Promise<void> => {
     await writeFile(`${path}.new`, await collectMetrics(context));
     await rename(`${path}.new`, path);

@@ -6,8 +6,9 @@ import type { Input, Output } from "./context";
 import { toOneLine } from "./output";
 
 /**
- * Answers the core's questions one at a time. A host key is accepted only if its fingerprint was given. A secret is asked for if `mayAsk`
- * and there is a terminal. Everything else is refused with what to do.
+ * Creates a handler that responds to the core's prompts one at a time. A host key is accepted only if its fingerprint
+ * was passed as an option. The operator is prompted for a secret if `mayAsk` is set and there is a terminal. Any other
+ * prompt is declined with an explanation.
  */
 export function createAnswerer(
   core: Core,
@@ -76,7 +77,7 @@ function describePrompt(question: Exclude<SecretQuestion, { kind: "prompts" }>):
     : sentence(`cli/prompt.${question.kind}`, { user: question.user, node: question.node });
 }
 
-/** The app keeps it, and only the app's desktop can open it. */
+/** Returns true if the desktop app has saved the requested secret. The CLI cannot decrypt saved secrets. */
 async function isKept(core: Core, question: Question): Promise<boolean> {
   const reply = await core.handle("secrets:read", undefined);
   const names = namesOf(question).map((name) => JSON.stringify(name));

@@ -7,15 +7,18 @@ import { ask, fail, type Context } from "./context";
 import { isJournalInUse } from "./remote-core";
 import { shortenId } from "./run-text";
 
-/** The runs of a cluster, oldest first. A run that the journal shows as running, while no process holds the journal, was interrupted. */
+/**
+ * Returns a cluster's runs, oldest first. A run recorded as running is reported as interrupted if no process holds the
+ * journal lock.
+ */
 export async function readRuns(context: Context, clusterId: string): Promise<readonly RunRecord[]> {
-  // Checked before and after reading, because a run may start or end meanwhile.
+  // Check the lock both before and after reading, because a run may start or end in between.
   const wasInUse = isJournalInUse(context.directory);
   const stored = await ask(context, "recovery:runs", { clusterId });
   const nowMs = Date.now();
   const left = wasInUse || isJournalInUse(context.directory) ? [] : interrupted(stored, nowMs);
   const runs = stored.map((run) => left.find(({ runId }) => runId === run.runId) ?? run);
-  // A core that only reads gives its own restriction as the obstacle.
+  // Recompute the rollback blocker, because a read-only core reports its own lack of write access as the blocker.
   return runs.map((run) => ({ ...run, undoObstacle: undoObstacle(run, runs, nowMs), byHand: byHandOf(run) }));
 }
 
@@ -34,7 +37,10 @@ export async function findRun(context: Context, id: string): Promise<RunRecord> 
   return fail(context, sentence("cli/run-unknown", { id }), ...(problem === null ? [] : [problem]));
 }
 
-/** Why the runner would refuse any approval on this cluster now, with the command that lifts it. `undoes` is a run that does not count. */
+/**
+ * Returns the reasons why no plan can be approved on this cluster now, each with the command to run next. The run being
+ * rolled back (`undoes`) is ignored.
+ */
 export async function findClusterBlockers(
   context: Context,
   clusterId: string,

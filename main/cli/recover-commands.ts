@@ -9,7 +9,10 @@ import { findClusterBlockers } from "./read-runs";
 import { shortenAction } from "./run-text";
 import { suggest } from "./suggest";
 
-/** What engines call the two shortcuts, in order of preference. Redis, HDFS and YARN call the planned handover "failover". */
+/**
+ * The engine actions that the `failover` and `switchover` commands map to, in order of preference. Redis, HDFS and YARN
+ * call a planned switchover "failover".
+ */
 const shortcuts = {
   failover: ["failover-after-loss", "forced-failover", "make-active", "failover"],
   switchover: ["switchover", "move-leader", "move-leadership", "demote-broker", "failover"],
@@ -23,8 +26,9 @@ export function findShortcut(offers: readonly RecoveryOffer[], shortcut: Shortcu
 }
 
 /**
- * Pure. The target to use if none was given, or why there is none. An engine lists its best target first, so a shortcut may take that one
- * if all would replace the same leader and the operator sees the plan. Throws UsageError if the choice is the operator's.
+ * Returns the default target, or the reasons why no target is available. Engines list the best target first; if
+ * `mayTakeBest` is set, it is chosen when all targets would replace the same leader. Throws UsageError if the operator
+ * must choose.
  */
 export function chooseTarget(offer: RecoveryOffer, mayTakeBest: boolean): string | readonly Sentence[] {
   if (offer.objections.length > 0) return offer.objections;
@@ -157,7 +161,7 @@ export const actionsCommand: CoreCommand = {
 };
 
 interface ActionRow extends Pick<RecoveryOffer, "action" | "risk"> {
-  /** Null if the action is blocked whatever its target. */
+  /** Null if the action is blocked for all targets. */
   readonly target: string | null;
   readonly blockers: readonly Sentence[];
 }

@@ -21,7 +21,10 @@ import { checkCommand, statusCommand } from "./status-commands";
 import { verifyAuditCommand } from "./verify-audit";
 import { watchCommand } from "./watch-command";
 
-/** Every command, in the order of the help. A new one also needs its name in commands.ts, its help texts, and a row in docs/cli.md. */
+/**
+ * All commands, in the order shown by help. A new command also needs its name in commands.ts, help messages, and a row
+ * in docs/cli.md.
+ */
 export const registry: readonly CommandDefinition[] = [
   statusCommand,
   checkCommand,

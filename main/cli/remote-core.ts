@@ -16,17 +16,20 @@ import {
 import type { Core, CoreListener } from "../core/ipc/port";
 import { isLockHeld } from "../store/lock";
 
-/** A process takes the journal lock a moment before its socket is ready. */
+/** Connecting is retried because a process acquires the journal lock shortly before its socket is ready. */
 const connectAttempts = 20;
 const connectPauseMs = 150;
 const respondWithinMs = 15_000;
 
-/** Whether the app, `watch` or another command holds the journal of this data directory. */
+/** Returns true if the app, `watch` or another command holds the journal lock of this data directory. */
 export function isJournalInUse(directory: string): boolean {
   return isLockHeld(join(directory, "journal.lock"));
 }
 
-/** The core of the process that holds the journal. Null if there is none, or if it serves no socket here, as on another machine. */
+/**
+ * Connects to the core of the process that holds the journal lock. Returns null if there is no such process or it has
+ * no local socket, for example because it runs on another machine.
+ */
 export async function connectToRunningCore(directory: string): Promise<Core | null> {
   for (let attempt = 0; attempt < connectAttempts && isJournalInUse(directory); attempt += 1) {
     try {
@@ -35,7 +38,7 @@ export async function connectToRunningCore(directory: string): Promise<Core | nu
       const socket = connect(control.address);
       await once(socket, "connect");
       const core = createRemoteCore(socket, control.token);
-      // The kernel accepts a connection even for a process that is frozen.
+      // Send a test request, because the kernel accepts connections even for a frozen process.
       const timeout = setTimeout(() => socket.destroy(), respondWithinMs);
       const { ok } = await core.handle("preferences:read", undefined);
       clearTimeout(timeout);
@@ -74,7 +77,7 @@ function createRemoteCore(socket: Socket, token: string): Core {
         waiting.set(lastId, (reply) => resolve(reply as Reply<N>));
         sendLine(socket, { token, id: lastId, name, argument });
       }),
-    // The other process notices on its own when the machine sleeps.
+    // Power events are not forwarded, because the other process detects system sleep itself.
     power: () => undefined,
     onEvent: (listener) => {
       listeners.add(listener);

@@ -7,17 +7,20 @@ import { ask, assessed, chooseValue, UsageError, type Context } from "./context"
 import type { CoreCommand } from "./definition";
 import { parseDurationMs } from "./duration";
 
-/** Events are kept for thirteen months. */
+/** The longest report period. Events are retained for 13 months. */
 const maxPeriodDays = 400;
 
-/** The longest format that the file name ends in, so `x.figures.csv` is not `csv`. HTML for any other name. */
+/**
+ * Infers the report format from the longest matching file extension, so `x.figures.csv` is not treated as `csv`.
+ * Defaults to HTML.
+ */
 export function inferFormat(path: string): ReportFormat {
   const name = path.toLowerCase().replace(/\.markdown$/, ".md");
   const matching = reportFormatSchema.options.filter((format) => name.endsWith(`.${format}`));
   return matching.toSorted((one, other) => other.length - one.length)[0] ?? "html";
 }
 
-/** A cluster that cannot be read must not keep the others out of the report. */
+/** Polls all clusters and ignores failures, so that one unreachable cluster does not prevent the report. */
 async function refreshAll(context: Context): Promise<null> {
   const fleet = await ask(context, "fleet:read", undefined);
   await Promise.all(fleet.map(({ clusterId }) => context.core.handle("cluster:refresh", { clusterId })));

@@ -6,7 +6,7 @@ import { isUnsettled } from "../recovery/journal/run-state";
 import { joined, type Output } from "./context";
 import { hasMessage, toMessage } from "./output";
 
-/** Plans and runs as lines for a terminal, and as data for `--json`. */
+/** Formats plans and runs as terminal text and as `--json` data. */
 
 type Tell = Output["tell"];
 
@@ -28,7 +28,7 @@ export function shortenId(runId: string): string {
   return runId.slice(0, 8);
 }
 
-/** `postgresql/failover` is typed as `failover`. */
+/** Removes the engine prefix from an action: `postgresql/failover` becomes `failover`. */
 export function shortenAction(action: string): string {
   return action.slice(action.indexOf("/") + 1);
 }
@@ -66,7 +66,7 @@ function formatPlanStep(tell: Tell, step: PlanStep, index: number): readonly str
   ];
 }
 
-/** The warnings come last, so that they are on the screen at the prompt. */
+/** Formats a plan. Warnings come last so that they are still visible at the confirmation prompt. */
 export function formatPlan(tell: Tell, plan: Plan, cluster: string): readonly string[] {
   const facts = { cluster, title: describeAction(tell, plan), risk: `cli/risk.${plan.risk}` };
   const heading = tell(sentence(plan.undoes === null ? "cli/plan.heading" : "cli/plan.undo-heading", facts));
@@ -96,7 +96,9 @@ export function formatHeadline(tell: Tell, run: RunRecord): string {
   return run.verdict === null ? headline : joined(headline, tell(run.verdict));
 }
 
-/** The commands that an operator can give next, and those that repair by hand what the run left between two steps. */
+/**
+ * Lists the operator's possible next commands, and the manual repair commands for a run that stopped between two steps.
+ */
 export function formatNextSteps(tell: Tell, run: RunRecord): readonly string[] {
   const id = shortenId(run.runId);
   const hints: readonly (readonly [boolean, Code])[] = [
@@ -138,7 +140,7 @@ export function formatRun(tell: Tell, run: RunRecord): readonly string[] {
   ];
 }
 
-/** The run is under way, or it ended badly and no operator has acknowledged it. */
+/** Returns true if the run is in progress, or if it did not succeed and has not been acknowledged. */
 export function needsAttention(run: RunRecord): boolean {
   return isUnsettled(run) || (run.needsAcknowledgement && run.state !== "done" && run.state !== "undone");
 }

@@ -62,7 +62,8 @@ function definePlanAfter(name: string, request: "recovery:plan-undo" | "recovery
       checkApprovalOptions(options);
       await requireJournal(context);
       const { runId, clusterId, clusterName } = await findRun(context, id);
-      // The runner plans nothing after a pause of this process until the cluster has been read again.
+      // Poll the cluster first, because the runner refuses to plan on readings taken before this process was last
+      // suspended.
       await ask(context, "cluster:refresh", { clusterId });
       return approvePlan(context, clusterName, await context.core.handle(request, { runId }), options);
     },

@@ -12,18 +12,18 @@ import { hasMessage, printTable, toMessage, type Cell } from "./output";
 import { readRuns } from "./read-runs";
 import { formatHeadline, needsAttention, shortenId, toRunSummary } from "./run-text";
 
-/** The exit codes of a monitoring plugin, and its word for each. */
+/** The monitoring-plugin exit code for each health level. `pluginWords` lists the status name for each code. */
 export const pluginCodes: Readonly<Record<Level, number>> = { ok: 0, watch: 1, degraded: 1, critical: 2, unknown: 3 };
 export const pluginWords: readonly string[] = ["OK", "WARNING", "CRITICAL", "UNKNOWN"];
 
 interface Polled {
   readonly row: ClusterSummary;
   readonly assessment: Assessment;
-  /** Runs that are under way or need an operator. */
+  /** Runs that are in progress or need an operator's attention. */
   readonly openRuns: readonly RunRecord[];
 }
 
-/** Reads one cluster, or all of them at once. Worst first. */
+/** Polls one cluster, or all clusters in parallel, and returns them ordered from most to least severe. */
 async function pollClusters(context: Context, name: string | undefined): Promise<readonly Polled[]> {
   const wanted = name === undefined ? null : await clusterNamed(context, name);
   const readRows = async (): Promise<readonly ClusterSummary[]> =>
@@ -42,7 +42,9 @@ async function pollClusters(context: Context, name: string | undefined): Promise
   return (await Promise.all(polled)).toSorted((one, other) => bySeverity(one.row.level, other.row.level));
 }
 
-/** An unconfirmed finding gives the reason, which says what to do; a confirmed one gives its remedy. */
+/**
+ * Describes a finding, followed by its remedy or, if it is unconfirmed, by the reason why it could not be confirmed.
+ */
 function describeFinding({ tell }: Context, finding: Finding): string {
   return joined(tell(saidOf(finding, hasMessage)), tell(finding.reason ?? saidOf(finding, hasMessage, "remedy")));
 }
@@ -56,7 +58,10 @@ function summarise(context: Context, { name, findings, members, unknowns }: Asse
   return unknowns === 0 ? text : `${text} (${tell(sentence("assess/unknowns", { count: unknowns }))})`;
 }
 
-/** An interrupted run may have stopped or fenced a server, which a finding's remedy does not know. */
+/**
+ * Lists open runs. They are shown with the findings because an interrupted run may have stopped or fenced a server,
+ * which a finding's remedy does not account for.
+ */
 function formatOpenRuns({ tell }: Context, { openRuns }: Polled): readonly string[] {
   return openRuns.map((run) => {
     const hint = tell(sentence("cli/next.show", { id: shortenId(run.runId) }));
@@ -91,7 +96,10 @@ function toClusterData(context: Context, { row, assessment, openRuns }: Polled):
   };
 }
 
-/** `label=value;warn;crit;min;max`, as the Monitoring Plugins guidelines define it. `U` is a value that could not be read. */
+/**
+ * Formats performance data as `label=value;warn;crit;min;max`, following the Monitoring Plugins guidelines. `U` means
+ * that the value is unknown.
+ */
 function formatMetric(label: string, value: number | null, max?: number): string {
   return `${label}=${value ?? "U"};;;0${max === undefined ? "" : `;${max}`}`;
 }
@@ -147,7 +155,7 @@ export const checkCommand: CoreCommand = {
             metrics: measureCluster(worst),
             details: formatDetails(context, worst),
           };
-    // Performance data begins at the first bar, so no other bar may be printed.
+    // Replace `|` in the text, because monitoring systems treat the first `|` as the start of the performance data.
     const escape = (line: string): string => line.replaceAll("|", "\u00a6");
     parts.out(`EVENKEEL ${status} - ${escape(text)} | ${metrics.join(" ")}`);
     for (const line of details) parts.out(escape(line));

@@ -1,6 +1,9 @@
 import { sentence, type Sentence } from "../../contract/i18n/message";
 
-/** "Did you mean …?" with the candidates closest to a mistyped word; empty if none is close. */
+/**
+ * Returns a "Did you mean …?" message with the candidates closest to a mistyped word, or an empty list if none is
+ * close.
+ */
 export function suggest(typed: string, candidates: readonly string[]): readonly Sentence[] {
   const word = typed.toLowerCase();
   const distances = candidates.map((candidate) => {
@@ -12,7 +15,10 @@ export function suggest(typed: string, candidates: readonly string[]): readonly 
   return closest.length === 0 ? [] : [sentence("cli/did-you-mean", { names: closest.join(", ") })];
 }
 
-/** Optimal string alignment distance: insertions, deletions, substitutions and swaps of neighbours. */
+/**
+ * Returns the optimal string alignment distance, which counts insertions, deletions, substitutions and swaps of
+ * adjacent characters.
+ */
 function countEdits(one: string, other: string): number {
   let [beforeLast, last]: [number[], number[]] = [[], Array.from({ length: other.length + 1 }, (_, index) => index)];
   for (let row = 1; row <= one.length; row += 1) {

@@ -4,7 +4,7 @@ import { Writable } from "node:stream";
 import { isatty, ReadStream, WriteStream } from "node:tty";
 import type { Input } from "./context";
 
-/** https://no-color.org and https://force-color.org */
+/** Returns true if output may be coloured, following https://no-color.org and https://force-color.org. */
 export function allowsColour(environment: NodeJS.ProcessEnv, isTerminal: boolean): boolean {
   const { NO_COLOR = "", FORCE_COLOR = "", TERM } = environment;
   if (NO_COLOR !== "" || FORCE_COLOR === "0") return false;
@@ -12,9 +12,9 @@ export function allowsColour(environment: NodeJS.ProcessEnv, isTerminal: boolean
 }
 
 export function trapSignals(interrupted: () => void): () => void {
-  // A dropped SSH session must not end a recovery between two steps.
+  // Ignore SIGHUP, so that a dropped SSH session does not abort a recovery between two steps.
   const ignore = (): void => undefined;
-  // SIGTERM counts once: it arrives twice if it is sent to the process group and Electron forwards it too.
+  // Handle SIGTERM only once. It arrives twice if it is sent to the process group, because Electron also forwards it.
   let isTerminated = false;
   const terminate = (): void => {
     if (!isTerminated) interrupted();
@@ -26,15 +26,19 @@ export function trapSignals(interrupted: () => void): () => void {
 }
 
 /**
- * Standard error. If that is a terminal, Electron's main process has reopened it close-on-exec (libuv does so for every TTY stream), and the
- * utility process that runs the command has /dev/null instead. The main process then sets EVENKEEL_STDERR.
+ * Opens standard error. Under Electron, a terminal on standard error is not inherited (libuv reopens TTY streams
+ * close-on-exec), so the command's utility process gets /dev/null. In that case the main process sets EVENKEEL_STDERR,
+ * and the terminal is opened directly.
  */
 export function openErrorOutput(): NodeJS.WriteStream {
   const handle = process.env.EVENKEEL_STDERR === "terminal" && !isatty(2) ? openTerminal("w") : null;
   return handle === null ? process.stderr : new WriteStream(handle);
 }
 
-/** Prompts go to `errors`. Electron gives its utility process no standard input, so that one reads the terminal directly. */
+/**
+ * Opens the input for prompts, which are written to `errors`. Electron's utility process has no standard input, so it
+ * reads from the terminal directly.
+ */
 export function openInput(hasStandardInput: boolean, errors: NodeJS.WriteStream): Input {
   let opened: NodeJS.ReadStream | null | undefined;
   const open = (): NodeJS.ReadStream | null => {
@@ -49,7 +53,7 @@ export function openInput(hasStandardInput: boolean, errors: NodeJS.WriteStream)
     read: (prompt, { isSecret, signal }) => {
       const input = open();
       if (input === null || input.readableEnded || signal.aborted) return Promise.resolve(null);
-      // Raw mode only for a secret: readline then echoes into an output that discards it.
+      // Use raw mode only for secrets. readline then echoes the input to a stream that discards it.
       const discard = new Writable({ write: (_chunk, _encoding, done) => done() });
       const lines = createInterface({ input, output: discard, terminal: isSecret, signal });
       errors.write(prompt);
@@ -78,7 +82,7 @@ function openTerminal(mode: "r" | "w"): number | null {
   try {
     return openSync(process.platform === "win32" ? windowsDevice : "/dev/tty", mode);
   } catch (error) {
-    // There is no controlling terminal, as under cron.
+    // The process has no controlling terminal, for example under cron.
     if (error instanceof Error && "syscall" in error) return null;
     throw error;
   }

@@ -7,7 +7,10 @@ import { NewerFormatError } from "../store/store-error";
 import { fail } from "./context";
 import type { PlainCommand } from "./definition";
 
-/** A chain alone cannot show that its end was cut off. A head that was kept elsewhere, as in a report, can. */
+/**
+ * Verifies a log's hash chain. The chain alone cannot reveal truncation, so `--head` accepts a digest saved elsewhere,
+ * such as in a report.
+ */
 export const verifyAuditCommand: PlainCommand = {
   name: "verify-audit",
   arguments: "<file>",

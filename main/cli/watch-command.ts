@@ -16,10 +16,16 @@ import { hasMessage } from "./output";
 import { readAllRuns } from "./read-runs";
 import { describeAction, formatHeadline, formatNextSteps, formatStep, needsAttention, toRunSummary } from "./run-text";
 
-/** Each poll notices a cluster that another process added; without any cluster there is no poll. */
+/**
+ * How often to reread the inventory while it is empty. Once there is a cluster, regular polling detects clusters added
+ * by other processes.
+ */
 const inventoryEveryMs = 2_000;
 
-/** Polls all clusters until it gets a signal, prints a line for each change, and starts the recoveries that were allowed. */
+/**
+ * Polls all clusters until a signal arrives, prints a line for each change, and starts the enabled automatic
+ * recoveries.
+ */
 export const watchCommand: CoreCommand = {
   name: "watch",
   arguments: "",
@@ -58,12 +64,17 @@ function printEvent({ parts, data }: Context, event: string, text: string, detai
   parts.out(text);
 }
 
-/** While a notice about a stored file stands, nothing starts automatically. */
+/**
+ * Prints notices about corrupt data files as urgent, because automatic recovery is paused until they are acknowledged.
+ */
 function printNotices(context: Context, notices: readonly Damage[]): void {
   for (const notice of notices) printEvent(context, "urgent", `[urgent] ${context.tell(notice.sentence)}`);
 }
 
-/** Lists the steps too: one that took effect may have fenced a server, and one that was not sent may leave a replica behind. */
+/**
+ * Prints an unfinished run with its steps, because a completed step may have fenced a server and a skipped step may
+ * have left a replica behind.
+ */
 function printUnfinishedRun(context: Context, run: RunRecord): void {
   const { parts, tell } = context;
   const details = { cluster: run.clusterName, run: toRunSummary(context, run) };
@@ -72,7 +83,7 @@ function printUnfinishedRun(context: Context, run: RunRecord): void {
   for (const line of [...steps, ...formatNextSteps(tell, run).map((next) => `  ${next}`)]) parts.out(line);
 }
 
-/** `names` maps cluster IDs to names, and is kept up to date. */
+/** Prints a line for each change that the core reports. Also updates `names`, which maps cluster IDs to names. */
 function printChanges(context: Context, names: Map<string, string>): void {
   const { core, tell } = context;
   const levels = new Map<string, Level>();

@@ -36,7 +36,7 @@ function merged(language: Language, own: readonly Catalogue[]): Catalogue {
   return Object.assign({}, ...own, ...ofEngines) as Catalogue;
 }
 
-/** Every message of the core, in both languages; each code is owned by the folder it is raised in. */
+/** All core messages, in both languages. Each message is defined in the folder of the code that uses it. */
 export const catalogues: Readonly<Record<Language, Catalogue>> = {
   en: merged("en", [
     // No code raises these any more, but journals of released versions store them.

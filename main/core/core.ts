@@ -68,7 +68,7 @@ import { openAuditLog } from "../store/audit-log";
 import { openDocument } from "../store/durable-file";
 import { createSecretVault } from "../store/secrets";
 
-/** A question waits this long for the person at the desktop. */
+/** How long a password or host key prompt waits for the user's response. */
 const questionWaitMs = 60_000;
 const lookEveryMs = 500;
 const howEndedLimits = {
@@ -76,7 +76,10 @@ const howEndedLimits = {
   maxBytes: 4_096,
 };
 
-/** Builds the parts in order; the only place where instances are made. Throws where its directory cannot be used. */
+/**
+ * Creates and connects all core services, in dependency order. No other code instantiates them. Throws if the data
+ * directory is unusable.
+ */
 export function createCore(parts: CoreParts): Core & { readonly resumed: Promise<void> } {
   const clock = systemClock;
   const listeners = new Set<CoreListener>();
@@ -125,7 +128,8 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
     newNonce: randomUUID,
     prompter: kept,
     hostKeys: hostKeyCheck,
-    // What it is given to know is a whole login already, which the system's ssh is started with as well.
+    // The login passed here already includes its imported settings. The system ssh client is started with the same
+    // login.
     resolve: async (login) => withSecurityKeys(resolveLogin(await config(), login)),
     hasTicket: () => hasTicket(process.env),
     systemSsh: createSystemSsh({
@@ -135,7 +139,7 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
       platform: process.platform,
     }),
   });
-  /** By host, the discovery that reached it last: until a cluster is kept its servers belong together by that. */
+  /** Maps each host to the discovery that last reached it. Until a cluster is saved, this ID groups its servers. */
   const walks = new Map<string, string>();
   const passwords = createPasswords(
     kept,
@@ -198,7 +202,8 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
     beginsAfter: start.painted,
     announce: (assessment, begunAt) => {
       if (begunAt !== null) trust.roundRead(assessment.clusterId, begunAt);
-      // A one-shot command reads beside the app that keeps the history.
+      // A one-shot CLI command does not write metric history, because the app may be running at the same time and
+      // writing it.
       if (parts.watch) history.note(assessment);
       if (parts.watch && begunAt !== null) {
         const changedAtMs = past.note(assessment, (id) => monitor.evidence(assessment.clusterId, id));
@@ -338,13 +343,14 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
     announce,
   });
   for (const cluster of inventory.read()) handlers.begin(cluster);
-  // Settles when what an interrupted run left between two steps has been rolled back.
+  // Resolves once the runs that were interrupted between two steps have been rolled back.
   const resumed = runner.takeUpLeft();
 
   const core: Core = {
     power: (state) => {
       if (state === "suspended") return trust.suspended();
-      // What slept with the desktop looks open and may be dead: a reading over it would wait for its whole deadline.
+      // After a suspend, a connection can look open but be dead, and a probe that used it would wait for its full
+      // timeout.
       proven = access.revalidate().finally(() => (proven = undefined));
       trust.resumed();
     },
@@ -352,7 +358,7 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
       const askedAt = clock.nowMs();
       const reply = await answer(handlers.requests, name, argument);
       if (name === "fleet:read") start.told();
-      // Never the argument: it may be a password.
+      // Never log the argument, because it may contain a password.
       debugLog.note("request", {
         name,
         tookMs: clock.nowMs() - askedAt,
@@ -369,7 +375,7 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
       monitor.close();
       questions.close();
       await closeControl?.();
-      // What is on the way to the disk does not wait for hosts that may not answer any more.
+      // Flush the stores first, so that pending writes do not wait for hosts that may be unresponsive.
       await alerting.close();
       await history.close();
       await past.close();
@@ -394,7 +400,10 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
   return { ...core, resumed };
 }
 
-/** Always one: a cluster kept by a newer version must not keep the others from being read. */
+/**
+ * Returns the cluster's engine, or a placeholder if the engine is unknown, so that a cluster saved by a newer version
+ * does not stop the others from being polled.
+ */
 function engineOf({ engine }: Cluster): AnyEngine {
   return engines.find(({ id }) => id === engine) ?? unknownEngine(engine);
 }

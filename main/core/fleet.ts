@@ -7,26 +7,29 @@ import { createRows } from "./summary";
 import type { HandlerParts } from "./handlers/handler-parts";
 
 export interface Fleet {
-  /** Makes a cluster's hosts known and begins to read it. */
+  /** Registers a cluster's hosts and starts polling the cluster. */
   readonly begin: (cluster: Cluster) => void;
-  /** The clusters that were begun, by their ids. */
+  /** The clusters that are being polled, keyed by cluster ID. */
   readonly begun: Pick<Map<string, string>, "has" | "delete">;
-  /** A cluster with a recovery under way; null where there is none. */
+  /** Returns a cluster that has a recovery in progress, or null if there is none. */
   readonly recovering: () => Cluster | null;
   readonly followHosts: () => void;
   readonly fleet: () => ClusterSummary[];
   readonly tellFleet: () => void;
-  /** Tells the view that a cluster was read. */
+  /** Notifies the UI that a cluster has been polled. */
   readonly tellRead: (clusterId: string) => void;
 }
 
-/** Keeps what is read, and what the view is told of, the same as the inventory. */
+/** Keeps the set of polled clusters, and the cluster list shown in the UI, in sync with the inventory. */
 export function followFleet(parts: HandlerParts): Fleet {
-  /** What each is read by. */
+  /** Maps each cluster ID to the serialized configuration that the cluster is being polled with. */
   const begun = new Map<string, string>();
   const readBy = ({ name, members }: Cluster): string => JSON.stringify([name, members]);
   let known = { clusters: parts.inventory.read(), logins: keptLogins(parts.inventory.read()) };
-  /** Made anew only for another inventory: at the start it is asked for each of its clusters. */
+  /**
+   * Returns the saved logins. They are cached until the inventory changes, because this is called once per cluster at
+   * startup.
+   */
   const loginsNow = (): typeof known.logins => {
     const clusters = parts.inventory.read();
     if (clusters !== known.clusters) known = { clusters, logins: keptLogins(clusters) };
@@ -42,7 +45,10 @@ export function followFleet(parts: HandlerParts): Fleet {
   const recovering = (): Cluster | null =>
     parts.inventory.read().find(({ clusterId }) => parts.runner.isUnderWay(clusterId)) ?? null;
   let followed = { hosts: parts.hosts.read(), clusters: parts.inventory.read() };
-  /** Nodes get links to where their names point now, also when another process imported or changed a login; never under a recovery. */
+  /**
+   * Updates each node's connection to its current login, which another process may have imported or changed. Does
+   * nothing while a recovery is in progress.
+   */
   const followHosts = (): void => {
     const now = { hosts: parts.hosts.read(), clusters: parts.inventory.read() };
     if ((now.hosts === followed.hosts && now.clusters === followed.clusters) || recovering() !== null) return;
@@ -57,14 +63,15 @@ export function followFleet(parts: HandlerParts): Fleet {
       parts.runner.openRun(cluster.clusterId)?.runId ?? null,
       muteAt(parts.mutes.read(), cluster.clusterId, parts.clock.nowMs()),
     );
-  /** What is read as it stands there; null while a part of it is not. */
+  /** The inventory that polling currently matches, or null while a change to it has not been applied yet. */
   let begunInventory: readonly Cluster[] | null = null;
-  /** What the view was told of last. */
+  /** The inventory that was last sent to the UI. */
   let toldInventory: readonly Cluster[] | null = null;
   const fleet = (): ClusterSummary[] => {
     followHosts();
     const clusters = parts.inventory.read();
-    // Another process, such as the command line beside the open app, may have added or changed some; never under a recovery.
+    // Another process, such as the CLI, may have added or changed clusters. Apply those changes, except to a cluster
+    // with a recovery in progress.
     const changed = clusters.filter((one) => begun.get(one.clusterId) !== readBy(one));
     const free = changed.filter(({ clusterId }) => !parts.runner.isUnderWay(clusterId));
     free.forEach(begin);
@@ -78,7 +85,8 @@ export function followFleet(parts: HandlerParts): Fleet {
   };
   const tellRead = (clusterId: string): void => {
     const clusters = parts.inventory.read();
-    // A reading of one cluster costs the others nothing, however many there are.
+    // Send the whole fleet only if the inventory changed, so that the cost of one poll does not grow with the number of
+    // clusters.
     if (clusters !== toldInventory) return tellFleet();
     followHosts();
     const cluster = clusters.find((one) => one.clusterId === clusterId);

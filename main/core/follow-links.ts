@@ -11,7 +11,10 @@ interface LinkParts {
   readonly runner: Pick<Runner, "hostIsBack">;
 }
 
-/** A host that is lost has its clusters read soon; one that is back may settle what its loss left in doubt. */
+/**
+ * Creates a listener for SSH connection changes. When a host disconnects, its clusters are polled early. When it
+ * reconnects, the runner tries to resolve any run that the disconnect left in doubt.
+ */
 export function followLinks({
   fleet,
   monitor,
@@ -24,12 +27,12 @@ export function followLinks({
       hastenOn(fleet(), monitor, node);
     }
     if (state === "ready" && lost.delete(node))
-      // The run stays in doubt then, with its button.
+      // If this fails, the run stays in doubt and the user can resolve it manually.
       for (const clusterId of clustersOn(fleet(), node)) runner.hostIsBack(clusterId).catch(console.error);
   };
 }
 
-/** Has the clusters on a host read soon, however long their pause in a large fleet. */
+/** Schedules an early poll of the clusters on a host, regardless of the longer polling interval of a large fleet. */
 export function hastenOn(fleet: Rows, monitor: LinkParts["monitor"], node: string): void {
   for (const clusterId of clustersOn(fleet, node)) monitor.hasten(clusterId);
 }

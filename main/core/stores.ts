@@ -17,11 +17,14 @@ import type { Clock } from "../clock";
 import type { DamageCare } from "../store/durable-file";
 import type { HandlerParts } from "./handlers/handler-parts";
 
-/** About three thousand whole series; more of them reach less far back. */
+/** Enough for about 3,000 metric series at full retention. With more series, retention is shorter. */
 const historyMaxBytes = 512 * 2 ** 20;
-/** About a million findings that came and went. */
+/** Enough for about a million resolved findings. */
 const pastMaxBytes = 256 * 2 ** 20;
-/** Eight days of some fifty clusters, and their changes; of more it is less. */
+/**
+ * Enough for eight days of assessments and state changes for about 50 clusters. With more clusters, retention is
+ * shorter.
+ */
 const knownThenMaxBytes = 512 * 2 ** 20;
 
 const debugLogMaxBytes = 5 * 2 ** 20;
@@ -66,9 +69,12 @@ export function openDataDirectory(
   };
 }
 
-/** Why changes to clusters are held back: `newer` data bars all recoveries, an unconfirmed `fallback` the automatic ones. */
+/**
+ * Returns the reason that recoveries are blocked, if any. `newer` (data written by a newer version) blocks all
+ * recoveries. `fallback` (a corrupt file that the user has not acknowledged) blocks the automatic ones.
+ */
 export function findDataHold(directory: string, stores: Stores, damage: DamageLog): "newer" | "fallback" | null {
-  // A file that changed since the last read is only noticed by reading it.
+  // Read each document, because that is the only way to detect that its file has changed.
   for (const document of [stores.inventory, stores.preferences, stores.hosts, stores.maintenance]) document.read();
   const newer = checkFile(directory, directoryMarker);
   if (newer !== null) damage.noteNewer(newer);
@@ -77,16 +83,18 @@ export function findDataHold(directory: string, stores: Stores, damage: DamageLo
   return notices.length > 0 ? "fallback" : null;
 }
 
-/** What outlives the app, each in a file of its own; `at` gives the path of a name. */
+/** Opens the persistent stores, each in its own file. `at` returns the path for a file name. */
 export function openStores(at: (file: string) => string, clock: Clock, care: Care): Stores {
   const inventory = openDocument<Cluster[]>(at("inventory.json"), z.array(clusterSchema), [], {
     ...care,
-    // The lost change may have withdrawn a permission, and nothing shows which.
+    // When restoring from a backup, disable automatic recovery, because the lost change may have disabled it for any
+    // cluster.
     standIn: (clusters) => clusters.map(({ automatic: _withdrawn, ...cluster }) => cluster),
   });
   const preferences = openDocument(at("preferences.json"), preferencesSchema, standardPreferences, {
     ...care,
-    // The lost change may have turned on either switch.
+    // When restoring from a backup, turn on read-only mode and disable automatic recovery, because the lost change may
+    // have done either.
     standIn: (one) => ({ ...one, readOnly: true, automaticOff: true }),
   });
   const debugLog = createDebugLog({

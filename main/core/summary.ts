@@ -8,11 +8,14 @@ import type { Mute } from "../../contract/model/mutes";
 import { irreplaceable } from "../../contract/model/tolerance";
 import { assessStatus } from "../../contract/logic/verdicts";
 
-/** A down cluster's card tells this many of the things that follow from its worst finding. */
+/** The maximum number of consequences of the worst finding that a cluster's card shows. */
 const mostConsequences = 3;
 const mostOthers = 20;
 
-/** As `summaryOf`, which makes a row anew only when what it is made of is another: most clusters of a large fleet are as they were. */
+/**
+ * Returns a memoized `summaryOf` that rebuilds a row only if its inputs changed, because most clusters in a large fleet
+ * are unchanged between updates.
+ */
 export function createRows(): typeof summaryOf {
   const made = new WeakMap<Cluster, { readonly of: readonly unknown[]; readonly row: ClusterSummary }>();
   return (cluster, ...of) => {
@@ -24,7 +27,7 @@ export function createRows(): typeof summaryOf {
   };
 }
 
-/** Pure. What the fleet page tells of a cluster; null for one that was not read yet. */
+/** Builds a cluster's row for the fleet page. `assessment` is null if the cluster has not been polled yet. */
 export function summaryOf(
   cluster: Cluster,
   assessment: Assessment | null,
@@ -81,7 +84,10 @@ function summarizeHosts({ nodes, members }: Assessment): NonNullable<ClusterSumm
   });
 }
 
-/** The role of a Hadoop daemon is often just "running", so its service names it instead. */
+/**
+ * Lists a member's role labels. The role of a Hadoop daemon is often just "running", so its service name is used
+ * instead.
+ */
 function nameRoles({ role, figures }: Assessment["members"][number]): readonly string[] {
   const service = figures.find(({ name }) => name.endsWith("/figure.service"))?.figure;
   return [service, role]

@@ -1,14 +1,17 @@
-/** Fewer logins are over before they are in anybody's way. */
+/** With fewer hosts than this, the SSH logins finish too quickly to slow down the window. */
 const fewestHosts = 100;
 const paintMs = 500;
-/** A window that does not come must not keep anything from being watched. */
+/** Monitoring starts after this long even if the window never loads. */
 const mostWaitMs = 3_000;
 
-/** The logins of a large fleet take a whole processor, and every answer to the window waits behind them: so it shows what it knew first. */
+/**
+ * Delays polling until the window has shown its initial data. Logging in to a large fleet saturates a CPU core and
+ * would delay every reply to the window.
+ */
 export function windowFirst(hostCount: number): {
-  /** Undefined where nothing has to wait. */
+  /** Resolves when polling may start. Undefined if no delay is needed. */
   readonly painted: Promise<void> | undefined;
-  /** The window has what its first page needs. */
+  /** Call this when the window has received the data for its first page. */
   readonly told: () => void;
 } {
   if (hostCount < fewestHosts) return { painted: undefined, told: () => undefined };

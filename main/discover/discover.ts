@@ -18,7 +18,7 @@ import {
 
 export type { DiscoverParts };
 
-/** A longer walk is more likely a loop of names than a cluster. */
+/** Following more hosts than this more likely indicates a loop of host names than a real cluster. */
 const maxReportedHosts = 200;
 
 /** A reported address at which SSH failed. */
@@ -32,7 +32,10 @@ interface Failure {
 
 export type Found = Omit<Discovery, "notes" | "survey">;
 
-/** Finds the clusters of one host, and follows the hosts that their members report. `others` are searched too, with their own logins. */
+/**
+ * Finds the clusters on one host and follows the hosts that their members report. `others` are also searched, with
+ * their own logins.
+ */
 export async function discover(
   parts: DiscoverParts,
   discoveryId: string,
@@ -89,7 +92,10 @@ export async function discover(
   };
 }
 
-/** No SSH server answered. After any other failure the SSH error itself says what to do. */
+/**
+ * Returns true if no SSH server responded at the address. For any other failure, the SSH error already explains what to
+ * do.
+ */
 function isAboutAddress({ code }: Sentence): boolean {
   return /^ssh\/(?:unresolvable|unreachable|connection-refused|not-ssh|silent|deadline|dial-refused)$/.test(code);
 }
@@ -105,7 +111,7 @@ async function visit(parts: DiscoverParts, walk: Walk, target: Target, failures:
   const result = await connect(parts, walk, target);
   if (!("code" in result)) return searchHost(parts, walk, result);
   parts.progress(result);
-  // A host from the operator's own list is the right host, so there is nothing to match.
+  // A host from the operator's own list is known to be the right one, so its address needs no matching.
   if (peer === undefined || parts.aliasOf(node) !== null) {
     walk.problems.push(result);
     return [];
@@ -120,7 +126,7 @@ async function visit(parts: DiscoverParts, walk: Walk, target: Target, failures:
   return [];
 }
 
-/** Reported hosts on which the engine found neither a server nor a problem: a stopped server is not found. */
+/** Reports hosts that a member listed but on which no server was found, typically because the server is stopped. */
 function listMissingServers(parts: DiscoverParts, seed: Login, walk: Walk): readonly Sentence[] {
   const reported = walk.sighted
     .filter(({ seen }) => seen.members.length > 0)

@@ -2,14 +2,16 @@ import type { DiscoveredCluster, Member, Node } from "../../contract/model/inven
 import type { Discovered } from "../engine/engine";
 import type { Walk } from "./walk";
 
-/** Pure. Sorts the members that were found into clusters. */
+/** Groups the discovered members into clusters. */
 export function groupClusters(walk: Walk): DiscoveredCluster[] {
   return together(walk).flatMap((sightings) => clusterOf(walk, sightings) ?? []);
 }
 
 type SightedMember = Discovered["members"][number] & { readonly engine: string };
 
-/** First by what members and those that list them tell, then among those that nobody lists by what they are configured with. */
+/**
+ * Groups members by their cluster keys first. Members that no cluster lists are then grouped by their configuration.
+ */
 function together(walk: Walk): readonly (readonly SightedMember[])[] {
   const all = walk.sighted.flatMap(({ engine, seen }) => seen.members.map((member) => ({ ...member, engine })));
   const byKey = joinedBy(
@@ -30,7 +32,10 @@ function together(walk: Walk): readonly (readonly SightedMember[])[] {
     .sort(([one], [other]) => (one && other ? all.indexOf(one) - all.indexOf(other) : 0));
 }
 
-/** A cluster of that name answers and does not list this one, or two tell different places under the same name. */
+/**
+ * A cluster name is ambiguous if a running cluster with that name does not list this member, or if two groups with that
+ * name are configured with different addresses.
+ */
 function isNameInDoubt(
   { engine, clusterName, configured }: SightedMember,
   listed: readonly (readonly SightedMember[])[],
@@ -49,7 +54,7 @@ function isNameInDoubt(
   return isAnswering || placed.length > 1;
 }
 
-/** Groups that share a key of one of their members, be it through others that come later. */
+/** Merges groups that share a key, directly or through other groups. */
 function joinedBy(
   groups: readonly (readonly SightedMember[])[],
   keysOf: (member: SightedMember) => readonly string[],

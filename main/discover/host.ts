@@ -1,23 +1,26 @@
 import { addressesScript, parseAddresses } from "../engine/shared/host-addresses";
 import type { NodeAccess } from "../ssh/access";
 
-/** One host, by whatever address it was reached. */
+/** Identifies a host independently of the address at which it was reached. */
 export interface Host {
-  /** Equal for two logins that see the same processes; null where the host does not tell. */
+  /** Equal for two logins that see the same processes; null if the host does not provide it. */
   readonly identity: string | null;
   readonly addresses: readonly string[];
-  /** Its own host name; empty if it reports none. */
+  /** The host's own name; empty if it reports none. */
   readonly name: string;
 }
 
-/** The kernel's name for this boot, which a copied disk does not share, and the room of processes within it, which a container has of its own. */
+/**
+ * The identity combines the boot ID, which differs between cloned disks, and the PID namespace, which differs between
+ * containers.
+ */
 const hostScript = `boot=; read -r boot </proc/sys/kernel/random/boot_id; room=$(readlink /proc/self/ns/pid)
 [ -z "$boot" ] || [ -z "$room" ] || echo "host $boot $room"
 name=; read -r name </proc/sys/kernel/hostname; echo "name $name"
 ${addressesScript}
 exit 0`;
 
-/** Throws SshError. */
+/** Reads a host's identity, name and addresses. Throws SshError. */
 export async function lookAtHost(access: NodeAccess): Promise<Host> {
   const { stdout } = await access.run(
     { argv: ["/bin/sh", "-c", hostScript] },
@@ -32,7 +35,10 @@ export async function lookAtHost(access: NodeAccess): Promise<Host> {
 
 const resolveScript = `for name; do getent ahosts "$name" | while read -r address _; do echo "address $address"; done; done; exit 0`;
 
-/** The addresses of host names as this host resolves them: a replication network often has names only there. Throws SshError. */
+/**
+ * Resolves host names on the remote host, because names on a replication network often resolve only there. Throws
+ * SshError.
+ */
 export async function resolveNames(access: NodeAccess, names: readonly string[]): Promise<readonly string[]> {
   const hostNames = names.filter((name) => /^[a-z][\w.-]*$/i.test(name));
   if (hostNames.length === 0) return [];

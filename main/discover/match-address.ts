@@ -4,11 +4,16 @@ import { chooseTarget, connect, type Connected, type DiscoverParts, type Walk } 
 
 type Named = Pick<KnownHost, "alias" | "hostName">;
 
-/** An ssh_config may list a whole company, and each login can raise a prompt. */
+/**
+ * Limits the hosts to try, because an ssh_config may list a whole company's hosts and each login can raise a prompt.
+ */
 const maxCandidates = 12;
 const loginsAtOnce = 3;
 
-/** Pure. Known hosts that resemble the cluster's: first by a name that differs only in its numbers, then by the same IPv4 /24. */
+/**
+ * Ranks known hosts by similarity to the cluster's hosts: first names that differ only in their numbers, then the same
+ * IPv4 /24 subnet.
+ */
 export function rankCandidates(known: readonly Named[], cluster: readonly Named[]): readonly string[] {
   const stem = (name: string): string => (/^[\d.]+$|:/.test(name) ? name : name.replaceAll(/\d+/g, "#"));
   const subnet = (name: string): string => /^(\d+\.\d+\.\d+)\.\d+$/.exec(name)?.[1] ?? name;
@@ -30,8 +35,8 @@ export function hasAddress({ host }: Connected, addresses: readonly string[]): b
 }
 
 /**
- * Logs in to similar known hosts until each entry of `wanted` belongs to one, and returns those. Only their addresses are read. `checked`
- * holds the logins of earlier calls.
+ * Logs in to similar known hosts until every address list in `wanted` is matched, and returns the matching hosts. Only
+ * their addresses are read. `checked` contains the hosts from earlier calls.
  */
 export async function matchKnownHosts(
   parts: DiscoverParts,
@@ -50,7 +55,7 @@ export async function matchKnownHosts(
     const logins = batch.map(async (node) => {
       parts.progress(sentence("discover/asking-candidate", { node, addresses }));
       const result = await connect(parts, walk, chooseTarget(parts, seed, [node]));
-      // The host may be unrelated to the cluster, so its failure is shown but is no problem of the discovery.
+      // The host may be unrelated to the cluster, so its failure is shown as progress and not as a problem.
       if ("code" in result) parts.progress(result);
       else checked.push(result);
     });

@@ -8,12 +8,15 @@ export interface Merged {
   readonly problems: readonly Sentence[];
 }
 
-/** Discovery leaves these empty if it was not given them or had no right to read them, which does not make the saved value wrong. */
+/**
+ * Discovery leaves these settings empty if they were not supplied or could not be read, so an empty value must not
+ * overwrite the saved one.
+ */
 const preservedIfEmpty = new Set(["user", "certFile", "keyFile", "caFile", "serverName", "control", "dataDirectory"]);
 
 /**
- * Pure. Updates a saved cluster from a new discovery. Members keep their names, because history and journal refer to them. Corrected
- * settings and members that were not found stay as they are.
+ * Updates a saved cluster from a new discovery. Members keep their names, because the history and the journal refer to
+ * them. Overridden settings and members that were not found are unchanged.
  */
 export function mergeDiscovery(saved: Cluster, discovered: readonly DiscoveredCluster[]): Merged {
   const [best, second] = discovered
@@ -52,7 +55,10 @@ export function mergeDiscovery(saved: Cluster, discovered: readonly DiscoveredCl
   return { cluster: { ...saved, nodes, members }, changes, problems };
 }
 
-/** By saved member, the discovered one that is the same server. Names do not decide: they depend on which servers were running. */
+/**
+ * Maps each saved member to the discovered member that is the same server. Names are unreliable, because they depend on
+ * which servers were running.
+ */
 function pairMembers(saved: readonly Member[], discovered: readonly Member[]): ReadonlyMap<Member, Member> {
   const candidates = saved
     .flatMap((before) => discovered.map((found) => ({ before, found, score: scoreMatch(before, found) })))
@@ -68,7 +74,7 @@ function pairMembers(saved: readonly Member[], discovered: readonly Member[]): R
   return pairs;
 }
 
-/** Zero if they cannot be the same server. */
+/** Scores how well two members match; zero if they cannot be the same server. */
 function scoreMatch(before: Member, found: Member): number {
   if (before.node !== found.node || before.settings.kind !== found.settings.kind) return 0;
   const isSame = (name: string): boolean =>

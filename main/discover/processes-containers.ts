@@ -20,7 +20,7 @@ interface Inspected {
   readonly unit: Unit | null;
 }
 
-/** Asks Docker or Podman about the container of each listed process that runs in one. Throws SshError. */
+/** Inspects the Docker or Podman container of each listed process that runs in one. Throws SshError. */
 export async function inspectContainers(
   access: NodeAccess,
   listing: Listing,
@@ -48,7 +48,7 @@ function findManager({ cgroups, all }: ListedProcess, inspection?: Inspection): 
   return /-bundle-(docker|podman)-\d+$/.test(inspection?.name ?? "") ? "Pacemaker" : null;
 }
 
-/** Returns the missing rights if sudo stands in the way, and null if no runtime knows the container. */
+/** Returns a message about missing privileges if sudo refuses, or null if no runtime knows the container. */
 async function inspect(
   access: NodeAccess,
   process: ListedProcess,
@@ -89,7 +89,7 @@ function isRootLogin(access: NodeAccess): boolean {
   return state.state === "ready" && state.isRoot;
 }
 
-/** Returns the account of a rootless runtime, by the process that monitors the container. */
+/** Returns the account that owns a rootless container, based on the owner of its monitor process. */
 async function findOwner(
   access: NodeAccess,
   monitorPid?: number,
@@ -100,13 +100,16 @@ async function findOwner(
   return Number(uid) > 0 ? { account, uid: Number(uid) } : null;
 }
 
-/** Prints those of the client processes `$2…` that run or start the container `$1`. Their other arguments may hold secrets. */
+/**
+ * Prints those of the client PIDs `$2…` that run or start the container `$1`. Their arguments are not printed, because
+ * they may contain secrets.
+ */
 const clientScript = `name=$1; shift
 for pid; do words=$(tr '\\0' '\\n' <"/proc/$pid/cmdline") || continue
  printf '%s\\n' "$words" | grep -qxE 'run|start' && printf '%s\\n' "$words" | grep -qxF -e "$name" -e "--name=$name" && echo "$pid"
 done 2>/dev/null; exit 0`;
 
-/** Finds the unit that runs this one container. A unit that runs a whole Compose project is not the container's own. */
+/** Finds the systemd unit that runs only this container. A unit that runs a whole Compose project does not count. */
 async function findUnit(
   access: NodeAccess,
   { name, systemdUnit, composeProject }: Inspection,
@@ -167,7 +170,8 @@ function describeContainer(process: ListedProcess, listing: Listing, inspected: 
       canUpdatePolicy: false,
       isRemovedOnStop: false,
       composeProject: "",
-      // Without a runtime to ask, a mount counts if the host has the same file under the mount's root or under the same path.
+      // Without a runtime to query, a mount is included if the host has the same file at the mount's root or at the
+      // same path.
       mounts: process.all("volume").map((line) => {
         const [mode, source = "", destination = ""] = line.split(" ");
         return { source, destination, isWritable: mode === "rw" };

@@ -7,9 +7,9 @@ import type { ListedProcess, Listing } from "./processes-listing";
 
 /** What systemd and the container runtimes report about the listed processes. */
 export interface HostFacts {
-  /** Properties by `nameUnit`. */
+  /** The properties of each unit, keyed by `nameUnit`. */
   readonly units: ReadonlyMap<string, ReadonlyMap<string, string>>;
-  /** By process ID. */
+  /** The container of each process, keyed by PID. */
   readonly containers: ReadonlyMap<number, { readonly container: Container; readonly manager: Manager | null }>;
 }
 
@@ -22,12 +22,14 @@ function listUnits({ cgroups, account }: ListedProcess): readonly Unit[] {
   return tracked.flatMap((line) => findCgroupUnit(line, account) ?? []);
 }
 
-/** Returns the unit that may be the process's own. Whether it is depends on the unit's other processes. */
+/**
+ * Returns the systemd unit that may belong to the process. `isOwnUnit` decides that from the unit's other processes.
+ */
 export function findUnit(process: ListedProcess): Unit | null {
   return process.isInContainer ? null : (listUnits(process).find(({ unit }) => !isGeneralUnit(unit)) ?? null);
 }
 
-/** Decides how a process is controlled. */
+/** Describes a process, including how it is stopped and started. */
 export function describeProcess(process: ListedProcess, listing: Listing, facts: HostFacts): HostProcess {
   const { pid, parentPid, name, argv, account, workingDirectory, namespacePid, environment } = process;
   const contained = facts.containers.get(pid);
@@ -79,7 +81,7 @@ function findHostControl(process: ListedProcess, listing: Listing, facts: HostFa
     const group = supervised("GROUP");
     return { kind: "supervisor", program: group === null || group === program ? program : `${group}:${program}` };
   }
-  // Without the program's name the control is unknown; it is never the unit of supervisor itself.
+  // If the program name is unknown, it stays empty. Never fall back to supervisord's own unit.
   if (process.one("keeper") === "supervisord") return { kind: "supervisor", program: process.one("supervised") };
   if (process.one("keeper") === "runsv") return { kind: "runit", directory: process.one("directory") };
   const unit = findUnit(process);
@@ -88,7 +90,7 @@ function findHostControl(process: ListedProcess, listing: Listing, facts: HostFa
     : describeLaunch(process, listing);
 }
 
-/** A unit is a process's own if stopping it stops no other program. */
+/** A unit belongs to a process if stopping the unit stops no other program. */
 function isOwnUnit(unit: Unit, { pid }: ListedProcess, { table }: Listing, { units }: HostFacts): boolean {
   const group = listUnitProcesses(table, unit.unit, unit.user?.uid);
   return findBystanders(group, Number(units.get(nameUnit(unit))?.get("MainPID") ?? 0), pid).length === 0;

@@ -4,16 +4,20 @@ import { parseProcessTable, processTableScript, type ProcessRow } from "../engin
 /** Variables that describe a login session or a service manager, not the server. */
 const sessionNames =
   "_|PWD|OLDPWD|SHLVL|TERM|MAIL|LS_COLORS|PS1|STY|WINDOW|TMUX*|DISPLAY|MOTD_SHOWN|SSH_*|SUDO_*|XDG_*|DBUS_*|LESS*|HIST*|SYSTEMD_*|INVOCATION_ID|JOURNAL_STREAM|NOTIFY_SOCKET";
-/** Only variables that servers are known to read leave the host. Of the others only the name is listed. */
+/**
+ * Only variables that servers are known to read are returned with their values. For all others, only the name is
+ * listed.
+ */
 const serverNames =
   "PATH|HOME|USER|LOGNAME|SHELL|LANG|LANGUAGE|LC_*|TZ|TMPDIR|LD_*|MALLOC_*|GOMAXPROCS|GOGC|GOMEMLIMIT|PYTHON*|VIRTUAL_ENV|KRB5*|CLASSPATH|JAVA_*|JDK_*|JRE_*|JVM*|JMX*|SERVER_JVMFLAGS|LOG_DIR|MAX_HEAP_SIZE|HEAP_NEWSIZE|LOCAL_JMX|HADOOP_*|HDFS_*|YARN_*|KAFKA_*|CASSANDRA_*|ZOO*|ZK_*|ETCD_*|PATRONI_*|PG*|POSTGRES_USER";
 const secretNames = "*PASSWORD|*PASSWD|*PASSPHRASE|*_PASS|*_PW|*SECRET*|*TOKEN|*CREDENTIAL*|*_KEY|*JAAS_CONFIG";
 const secretValues = "*[Pp]assword=*|*PASSWORD=*|*[Pp]asswd=*|*[Ss]ecret=*|*[Tt]oken=*";
 
 /**
- * Describes the processes with the given names and no others: each costs several short commands, and a host may have thousands.
- * A newline inside an argument becomes a space, so that a line is an argument. Redis and PostgreSQL overwrite their environment with a
- * title, and another account's cannot be read, so supervisor itself is asked which program a process is.
+ * Describes only the processes with the given names, because each one costs several commands and a host may have
+ * thousands. Newlines inside arguments become spaces, so that each line is one argument. supervisord is asked for the
+ * program name because Redis and PostgreSQL overwrite their environment with a process title, and another account's
+ * environment cannot be read.
  */
 export const listScript = `
 ${processTableScript}
@@ -62,7 +66,7 @@ done 2>/dev/null
 exit 0
 `.trim();
 
-/** One process as the listing script describes it. What the login may not see is empty. */
+/** One process from the listing script's output. Fields that the login user cannot read are empty. */
 export interface ListedProcess {
   readonly pid: number;
   readonly parentPid: number;
@@ -76,7 +80,7 @@ export interface ListedProcess {
   readonly required: readonly string[];
   readonly namespacePid: number;
   readonly isInContainer: boolean;
-  /** Empty if neither its control group nor its mounts name one. */
+  /** Empty if neither the process's cgroup nor its mounts contain a container ID. */
   readonly containerId: string;
   /** Returns the rest of each line that starts with `word`. */
   all(word: string): readonly string[];
@@ -128,7 +132,8 @@ function parseProcess(lines: readonly string[], ownCgroups: string): ListedProce
   const isSecret = ({ line }: { readonly line: string }): boolean => redact(line) !== line;
   const required = [...all("required"), ...variables.filter(isSecret).map(({ name }) => name)];
   const pids = one("NSpid:").trim().split(/\s+/);
-  // The host may itself be a container, whose ID every process then has. conmon runs beside its container, not in it.
+  // The host may itself be a container, in which case every process has its ID. conmon runs outside the container that
+  // it monitors.
   const [byCgroup] = (
     all("cgroup")
       .join("\n")

@@ -16,7 +16,7 @@ export async function listProcesses(access: NodeAccess, names: readonly string[]
   return (await inspectProcesses(access, names)).processes;
 }
 
-/** Like `listProcesses`, and also reports what the login's rights keep it from seeing. */
+/** Like `listProcesses`, but also reports what could not be read because of missing privileges. */
 export async function inspectProcesses(
   access: NodeAccess,
   names: readonly string[],
@@ -27,7 +27,7 @@ export async function inspectProcesses(
   return { processes: describeAll(listing, facts), problems: [...problems, ...containerProblems] };
 }
 
-/** Lists as the login first, and again through sudo if the login cannot see enough. */
+/** Lists the processes as the login user, and again through sudo if that user cannot see enough. */
 async function readListing(
   access: NodeAccess,
   names: readonly string[],
@@ -43,7 +43,8 @@ async function readListing(
   }
   const closed = listing.processes.filter(({ workingDirectory }) => workingDirectory === "");
   if (closed.length === 0) return { listing, problems: [] };
-  // A password is worth asking for only if no service manager knows the directory and the environment.
+  // Prompt for a sudo password only if the working directory and environment are needed and no service manager provides
+  // them.
   const mayPrompt = closed.some(
     (process) =>
       process.isInContainer ||
@@ -75,7 +76,7 @@ function describeAll(listing: Listing, facts: HostFacts): readonly HostProcess[]
   return listing.processes.map((process) => describeProcess(process, listing, facts));
 }
 
-/** Parses the output of the listing script without asking systemd or a container runtime. */
+/** Parses the output of the listing script without querying systemd or a container runtime. */
 export function parseProcesses(text: string): readonly HostProcess[] {
   return describeAll(parseListing(text), { containers: new Map(), units: new Map() });
 }

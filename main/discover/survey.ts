@@ -1,7 +1,10 @@
 import { sentence, type Sentence } from "../../contract/i18n/message";
 import type { NodeAccess } from "../ssh/access";
 
-/** Program names only, because arguments may hold secrets. Kernel threads have no command line. State 0A is LISTEN. */
+/**
+ * Lists only program names, because arguments may contain secrets. Kernel threads have no command line. TCP state 0A is
+ * LISTEN.
+ */
 const surveyScript = `echo "account $(id -un)"
 for p in /proc/[0-9]*; do
  line=; read -r line <"$p/cmdline"; [ "$line" ] && read -r name <"$p/comm" && echo "program $name"
@@ -13,7 +16,7 @@ exit 0`;
 const commonPrograms = /^(?:\(?systemd.*|\(sd-pam\)|sshd.*|(?:ba|da|z)?sh|sort|sudo|agetty|crond?|dbus-.*|rsyslogd)$/;
 const maxListed = 40;
 
-/** Says what runs on a host where no cluster was found. Throws SshError. */
+/** Describes the programs and listening ports of a host on which no cluster was found. Throws SshError. */
 export async function surveyHost(access: NodeAccess): Promise<Sentence> {
   const { stdout } = await access.run(
     { argv: ["/bin/sh", "-c", surveyScript] },

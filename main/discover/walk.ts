@@ -6,11 +6,14 @@ import { lookAtHost, type Host } from "./host";
 
 export interface DiscoverParts {
   readonly engines: readonly AnyEngine[];
-  /** Makes a login usable under a name; the same name again gives the same access. */
+  /** Opens SSH access to a node. The same node name always returns the same access object. */
   readonly reach: (node: Node) => Promise<{ readonly access: NodeAccess; readonly address: string }>;
-  /** The user's own name for a host, by its alias or its HostName; null where ssh_config does not know it. */
+  /** Returns the ssh_config alias for an alias or HostName; null if ssh_config does not list the host. */
   readonly aliasOf: (name: string) => string | null;
-  /** Hosts from ssh_config, imports and saved clusters, among which an address without sshd is looked for. */
+  /**
+   * Hosts from ssh_config, imports and saved clusters. They are searched for reported addresses that have no SSH
+   * server.
+   */
   readonly knownHosts?: readonly Pick<KnownHost, "alias" | "hostName">[];
   readonly addressHosts?: AddressHosts;
   readonly asks: (access: NodeAccess, address: string, host: Host) => DiscoveryAsk;
@@ -21,7 +24,7 @@ export interface DiscoverParts {
 /** A host to connect to. */
 export interface Target {
   readonly node: Node;
-  /** Tried if the host refuses the user of `node`. */
+  /** The login to try if the host rejects the user in `node`. */
   readonly fallback?: Login;
   /** Set if a member reported this host. */
   readonly peer?: Peer;
@@ -39,7 +42,7 @@ export interface Connected {
   readonly host: Host;
 }
 
-/** The state of one discovery. The maps are by node name; two names may be one host. */
+/** The state of one discovery. The maps are keyed by node name, and two names may refer to the same host. */
 export interface Walk {
   /** Whether the login succeeded, for every host that was tried. */
   readonly tried: Map<string, boolean>;
@@ -86,7 +89,7 @@ export async function searchHost(parts: DiscoverParts, walk: Walk, connected: Co
   walk.nodes.set(node, { ...connected.node, ...(assigned.length > 0 && { addresses: assigned }) });
   walk.hosts.set(node, host);
   walk.connections.set(node, connected);
-  // One set of calls for all engines, so that the host's processes are listed once.
+  // All engines share one context, so that the host's processes are listed only once.
   const ask = parts.asks(access, address, host);
   const sighted = await Promise.all(
     parts.engines.map(async ({ id: engine, discovery }) => {
@@ -106,8 +109,8 @@ export async function searchHost(parts: DiscoverParts, walk: Walk, connected: Co
 }
 
 /**
- * The login for another host of the cluster. The operator's own entry for the host supplies the route, and a user typed for the first host
- * is tried before the entry's user. Any other host gets the whole login of the first one.
+ * Chooses the login for another host of the cluster. If the host has its own entry, that entry supplies the route, and
+ * a user name typed for the seed host is tried first. Any other host inherits the seed host's login settings.
  */
 export function chooseTarget(parts: DiscoverParts, seed: Login, names: readonly string[]): Target {
   const assigned = Object.entries(parts.addressHosts ?? {}).find(([address]) => names.includes(address))?.[1];
@@ -123,7 +126,7 @@ export function chooseTarget(parts: DiscoverParts, seed: Login, names: readonly 
     : { node: { node: alias, login: { ...own, user: seed.user } }, fallback: own };
 }
 
-/** The searched host that has one of these addresses. */
+/** Finds the already searched host that has one of these addresses. */
 export function findSearchedHost({ hosts, connections }: Walk, addresses: readonly string[]): string | undefined {
   return [...hosts].find(([node, host]) =>
     addresses.some((one) => host.addresses.includes(one) || connections.get(node)?.address === one),

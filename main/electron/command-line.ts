@@ -7,32 +7,36 @@ import { app, utilityProcess } from "electron";
 import type { ToCore, ToShell } from "../core/ipc/link";
 import { printPdf } from "./print";
 
-/** Without this Chromium ends where there is no display, as under cron; it is read before any line of ours runs. */
+/**
+ * Without these switches Chromium exits if there is no display, as under cron. Chromium reads them before any
+ * application code runs.
+ */
 const withoutDisplay = ["--ozone-platform=headless", "--disable-gpu", "--log-level=3"];
 
 const terminalSignals = ["SIGINT", "SIGHUP"] as const;
 const ignore = (): void => undefined;
 
-/** Carries out one command without a window and ends with its code. */
+/** Runs one CLI command without a window and exits with the command's exit code. */
 export function runWithoutWindow(cliPath: string, command: readonly string[], dataDirectory: string): void {
   if (process.platform === "linux" && app.commandLine.getSwitchValue("ozone-platform") !== "headless") {
-    // A terminal signals the whole process group. This process only waits for the one that decides what a signal means.
+    // Ignore terminal signals here. The terminal sends them to the whole process group, and the child process handles
+    // them.
     for (const signal of terminalSignals) process.on(signal, ignore);
     const { status } = spawnSync(process.execPath, [...withoutDisplay, ...process.argv.slice(1)], { stdio: "inherit" });
     process.exit(status ?? 3);
   }
-  // The open app has the other one in use.
+  // Use a temporary Chromium session directory, because a running app may have locked the default one.
   const ofChromium = mkdtempSync(join(tmpdir(), "evenkeel-"));
   app.setPath("sessionData", ofChromium);
-  // The page that was printed is no last window.
+  // Do not quit when the hidden window used for PDF printing closes.
   app.on("window-all-closed", () => undefined);
   void app.whenReady().then(() => {
     const child = utilityProcess.fork(cliPath, [...command], {
       serviceName: "Evenkeel command",
       env: { ...process.env, EVENKEEL_USER_DATA: dataDirectory, EVENKEEL_STDERR: isatty(2) ? "terminal" : "" },
     });
-    // On a signal Electron would quit with 0 and take a running recovery along, so the command decides instead.
-    // Removing the listeners first makes Node install its handler again, over Chromium's.
+    // Leave signal handling to the command, because Electron would exit with 0 and abort a running recovery. Removing
+    // the listeners first makes Node reinstall its handler over Chromium's.
     for (const signal of terminalSignals) process.removeAllListeners(signal).on(signal, ignore);
     process.removeAllListeners("SIGTERM").on("SIGTERM", () => {
       if (child.pid === undefined) app.exit(3);
@@ -48,7 +52,7 @@ export function runWithoutWindow(cliPath: string, command: readonly string[], da
       );
     });
     child.once("exit", (code) => {
-      // Chromium may still write there; what is left is nobody's and lies among temporary files.
+      // Exit even if the cleanup fails because Chromium is still writing. Leftover temporary files are harmless.
       try {
         rmSync(ofChromium, { recursive: true, force: true });
       } finally {

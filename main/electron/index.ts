@@ -9,24 +9,25 @@ import { serve } from "./serve";
 import { appOrigin, createWindow, lockSession, registerScheme } from "./window";
 import { openWindowStore } from "./window-store";
 
-/** The desktop entry: one window, one core process, nothing decided here. */
+/** The Electron entry point. It opens one window and starts one core process, and contains no application logic. */
 const output = join(__dirname, "..");
-/** While the view is worked on, `npm run dev` serves it; an installed app knows only its own files. */
+/** In development, `npm run dev` serves the renderer. An installed app loads only its bundled files. */
 const origin = (app.isPackaged ? undefined : process.env.ELECTRON_RENDERER_URL) ?? appOrigin;
 let window: BrowserWindow | null = null;
 
-// Chromium cannot be sandboxed as root; the start script then says so on the command line, an installed app never does.
+// Chromium's sandbox does not work as root, so the start script passes --no-sandbox in that case. An installed app
+// never passes it.
 if (!app.commandLine.hasSwitch("no-sandbox")) app.enableSandbox();
 registerScheme();
-// An own directory is for tests and the demo; an installed app always uses the user's.
+// Tests and the demo can override the data directory. An installed app always uses the user's default directory.
 if (!app.isPackaged && process.env.EVENKEEL_USER_DATA !== undefined)
   app.setPath("userData", process.env.EVENKEEL_USER_DATA);
-// What a second start was given is ignored; it only brings the first one's window to the front.
+// A second instance only brings the existing window to the front. Its arguments are ignored.
 app.on("second-instance", () => {
   if (window?.isMinimized() === true) window.restore();
   window?.focus();
 });
-/** An app that is not packaged is started with its directory before all that is meant for it. */
+/** An unpackaged app receives its directory (".") as the first argument, so remove that argument. */
 const command = commandIn(
   process.argv.slice(1).filter((one) => app.isPackaged || one !== "."),
   app.isPackaged,
@@ -62,7 +63,8 @@ function start(): void {
   powerMonitor.on("resume", () => served.power("resumed"));
   app.once("will-quit", (event) => {
     event.preventDefault();
-    // Without a core it is over at once, and Electron ignores a quit that is asked for within this event.
+    // Defer the quit: if no core is running, stop() resolves immediately, and Electron ignores app.quit() during this
+    // event.
     void served.stop().finally(() => setImmediate(() => app.quit()));
   });
   window = createWindow(join(output, "preload", "index.cjs"), openWindowStore(app.getPath("userData")), origin);
@@ -77,7 +79,8 @@ async function chooseSavePath(suggestedName: string): Promise<string | null> {
 
 async function chooseOpenPath(): Promise<string | null> {
   if (window === null) return null;
-  // Inventories often have no end to their name, and ssh_config stands in a hidden directory.
+  // Show hidden files and use no extension filter, because inventories often have no extension and ssh_config is in a
+  // hidden directory.
   const chosen = await dialog.showOpenDialog(window, { properties: ["openFile", "showHiddenFiles"] });
   return chosen.canceled ? null : (chosen.filePaths[0] ?? null);
 }

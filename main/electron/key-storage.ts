@@ -5,22 +5,30 @@ import type { ShellActs } from "../core/ipc/link";
 
 const ofPlatform: Readonly<Record<string, string>> = { darwin: "Keychain", win32: "DPAPI" };
 
-/** What Electron's safeStorage is worth here. Must not be called before the app is ready. */
+/**
+ * Returns whether Electron's safeStorage provides real encryption on this system. Must not be called before the app is
+ * ready.
+ */
 function keyStorageState(): KeyStorageState {
   const backend = backendName();
-  // Electron's own name for sealing with a key that stands in its source.
+  // `basic_text` means that Electron encrypts with a hard-coded key, which gives no protection.
   if (backend === "basic_text") return { kind: "none", why: "plain-text" };
   if (backend === "unknown" || !safeStorage.isEncryptionAvailable()) return { kind: "none", why: "unavailable" };
   return { kind: "real", backend };
 }
 
-/** Electron before 26 does not name its Linux storage, and takes none for available whose key is public. */
+/**
+ * Returns the name of the key storage backend. Electron before version 26 cannot name its Linux backend, but it reports
+ * the hard-coded key fallback as unavailable.
+ */
 function backendName(): string {
   if (process.platform !== "linux") return ofPlatform[process.platform] ?? process.platform;
   return "getSelectedStorageBackend" in safeStorage ? safeStorage.getSelectedStorageBackend() : "Secret Service";
 }
 
-/** The shell's acts on the operating system's key storage. It seals text, so bytes travel as base64. */
+/**
+ * Handlers for the operating system's key storage. safeStorage encrypts only strings, so bytes are encoded as base64.
+ */
 export const keyStorageActs: Pick<ShellActs, "key-storage" | "protect" | "unprotect"> = {
   "key-storage": () => Promise.resolve(keyStorageState()),
   protect: (plain) => {

@@ -6,14 +6,17 @@ import zhCN from "./menu.zh-CN.json";
 
 type Chosen = EventPayload<"menu:chosen">["item"];
 
-/** Not of the core's catalogue: the menus are there also where the core cannot start. */
+/** Menu labels are kept outside the core's message catalogue, so that the menus work even if the core cannot start. */
 const labels: Readonly<Record<Language, typeof en>> = { en, "zh-CN": zhCN };
 
-/** The usual menus, without Electron's own ways to reload the view or look inside it. On macOS nothing can be pasted without them. */
+/**
+ * Installs the application menu, without Electron's reload and developer tools items. On macOS, paste does not work
+ * without a menu.
+ */
 export function showMenu(language: Language, choose: (item: Chosen) => void): void {
   const words = labels[language];
   const usual = (role: keyof typeof en & Item["role"]): Item => ({ role, label: words[role] });
-  /** The view hears its keys itself; here they are only named. */
+  /** The renderer handles these shortcuts itself, so the menu displays them without registering them. */
   const own = (item: Chosen, accelerator?: string): Item => ({
     label: words[item],
     click: () => choose(item),

@@ -7,14 +7,20 @@ import type { Sentence } from "../../contract/i18n/message";
 import en from "../store/messages.en.json";
 import zhCN from "../store/messages.zh-CN.json";
 
-/** Chromium keeps its caches and locks in the data directory. This moves them out, so that newer data stays byte-identical. */
+/**
+ * Moves Chromium's caches and locks to a temporary directory, so that a data directory written by a newer version is
+ * left unmodified.
+ */
 export function leaveDataDirectory(): void {
   const scratch = mkdtempSync(join(tmpdir(), "evenkeel-"));
   app.setPath("userData", scratch);
   process.once("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));
 }
 
-/** Says why the app does not open, and exits. The stored language cannot be read from newer data, so the system's is used. */
+/**
+ * Shows why the app cannot open, then exits. Uses the system language, because the saved preference cannot be read from
+ * a newer data format.
+ */
 export async function refuseNewerData(reason: Sentence): Promise<void> {
   await app.whenReady();
   const [catalogue, language] = app.getLocale().startsWith("zh") ? ([zhCN, "zh-CN"] as const) : ([en, "en"] as const);

@@ -1,10 +1,13 @@
 import { Notification } from "electron";
 import type { EventPayload } from "../../contract/ipc/channels";
 
-/** A notification that nothing holds on to may be gone before it is clicked. */
+/** Holds a reference to each visible notification, which could otherwise be garbage-collected before it is clicked. */
 const shown = new Set<Notification>();
 
-/** Has the desktop call a person; a click on it opens. Where the desktop has no notifications nothing happens. */
+/**
+ * Shows a system notification that calls `open` when clicked. Does nothing if the system does not support
+ * notifications.
+ */
 export function notify({ title, body }: EventPayload<"alarm:raised">, open: () => void): void {
   if (!Notification.isSupported()) return;
   const notification = new Notification({ title, body });

@@ -2,16 +2,16 @@ import { randomUUID } from "node:crypto";
 import { BrowserWindow, session, type Session } from "electron";
 import { appScheme, locked } from "./window";
 
-/** What is being drawn, by its address; nothing else can be fetched where it is drawn. */
+/** The HTML of the pages being printed, keyed by URL. The print session serves only these pages. */
 const pages = new Map<string, string>();
 let own: Session | null = null;
 
-/** Draws a page in a window that nobody sees and that runs no script, and gives it as PDF. */
+/** Renders HTML to PDF in a hidden window with JavaScript disabled. */
 export async function printPdf(html: string): Promise<Uint8Array> {
   own ??= sessionOfPages();
   const address = `${appScheme}://print/${randomUUID()}`;
   pages.set(address, html);
-  // Drawn off screen there need not be a display, as under cron.
+  // Offscreen rendering works without a display, for example under cron.
   const window = new BrowserWindow({
     show: false,
     webPreferences: { ...locked, session: own, javascript: false, offscreen: true },

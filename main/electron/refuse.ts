@@ -1,16 +1,16 @@
 import { requests, type Failure, type RequestName } from "../../contract/ipc/channels";
 import { sentence, type Code } from "../../contract/i18n/message";
 
-/** Who puts a request, as Electron tells it. */
+/** The sender of an IPC request, as reported by Electron. */
 export interface Sender {
-  /** Whether it is the main frame of the one window. */
+  /** Whether the sender is the main frame of the app's window. */
   readonly isWindow: boolean;
   readonly url: string;
 }
 
 /**
- * Scheme and host of an address, such as `app://evenkeel`; null for what has none. `URL.origin` is "null" for every scheme that browsers do
- * not define, so two of those are always equal.
+ * Returns the scheme and host of a URL, such as `app://evenkeel`, or null if it has no host. `URL.origin` cannot be
+ * used because it is "null" for every custom scheme.
  */
 export function originOf(address: string): string | null {
   try {
@@ -21,7 +21,10 @@ export function originOf(address: string): string | null {
   }
 }
 
-/** Pure. Only the window at the app's own origin may ask, a known request with a fitting argument; null where that is so. */
+/**
+ * Validates an IPC request. Returns null if it comes from the app's window and origin and has a known name and a valid
+ * argument; otherwise returns a failure.
+ */
 export function refuse(origin: string, sender: Sender, name: unknown, argument: unknown): Failure | null {
   if (!sender.isWindow || originOf(sender.url) !== origin) return refused("", "the sender is not the window");
   if (typeof name !== "string" || !Object.hasOwn(requests, name))

@@ -14,26 +14,34 @@ import { failure, refuse, type Sender } from "./refuse";
 export interface ServeParts {
   readonly corePath: string;
   readonly core: Omit<CoreParts, "shell">;
-  /** The only place a request may come from. */
+  /** The only origin from which requests are accepted. */
   readonly origin: string;
   readonly window: () => BrowserWindow | null;
   readonly chooseSavePath: (suggestedName: string) => Promise<string | null>;
   readonly chooseOpenPath: () => Promise<string | null>;
 }
 
-/** After a crash the core is started again, later each time, so that a core that cannot start does not spin. */
+/** A crashed core is restarted with exponential backoff, to avoid a tight restart loop. */
 const firstRestartMs = 500;
 const longestRestartMs = 30_000;
-/** A person who quits waits this long at most. */
+/** The maximum time to wait for the core to shut down when the user quits. */
 const closeWithinMs = 5_000;
 
-/** On a desktop with much memory V8 lets a heap grow to four times what is alive before it collects. */
+/**
+ * Limits heap growth. On a machine with a lot of memory, V8 otherwise lets the heap reach four times its live size
+ * before collecting.
+ */
 const frugalHeap = "--js-flags=--heap-growing-percent=30";
 
-/** Passes requests of the view to the core and events back; the shell itself decides nothing but who may ask. */
+/**
+ * Starts the core process and relays requests and events between it and the renderer, after validating each request.
+ */
 export function serve(parts: ServeParts): {
   readonly power: (state: "suspended" | "resumed") => void;
-  /** Resolves when the core has ended: by itself, with all it holds written and its lock released, or by force when it takes too long. */
+  /**
+   * Resolves when the core has exited. The core normally flushes its data and releases its lock, but is killed if that
+   * takes too long.
+   */
   readonly stop: () => Promise<void>;
 } {
   const waiting = new Map<number, (reply: unknown) => void>();
@@ -41,7 +49,7 @@ export function serve(parts: ServeParts): {
   let nextId = 0;
   let restartMs = firstRestartMs;
   let stopped = false;
-  /** Why the core could not start; null once it could. */
+  /** The error that prevented the core from starting. Null after a successful start. */
   let notStarted: string | null = null;
 
   const send = (name: EventName, payload: unknown): void =>
@@ -93,7 +101,7 @@ export function serve(parts: ServeParts): {
   };
   const tray = createTray(open);
 
-  /** Also where the window has the focus: it keeps that while nobody sits before it, or another cluster is shown. */
+  /** Shows a notification even if the window has focus, because the user may be away or viewing another cluster. */
   function call(alarm: EventPayload<"alarm:raised">): void {
     notify(alarm, () => {
       open();
@@ -145,7 +153,7 @@ export function serve(parts: ServeParts): {
     }
   }
 
-  // A frame that is gone by now has no address, and is nobody.
+  // A destroyed frame has no URL and is treated as an unknown sender.
   const senderOf = ({ senderFrame }: IpcMainInvokeEvent): Sender => ({
     isWindow: senderFrame !== null && senderFrame === parts.window()?.webContents.mainFrame,
     url: senderFrame?.url ?? "",

@@ -1,9 +1,9 @@
 import type { Level } from "../../contract/model/health";
 
-/** Pixels of one side; desktops make it smaller. */
+/** The icon's width and height in pixels. The operating system scales it down. */
 export const iconSize = 32;
 
-/** Blue, green, red, as bitmaps have them. */
+/** The colour of each health level, in the bitmap's blue, green, red order. */
 const colours: Readonly<Record<Level, readonly [number, number, number]>> = {
   critical: [43, 43, 217],
   degraded: [12, 89, 232],
@@ -12,7 +12,7 @@ const colours: Readonly<Record<Level, readonly [number, number, number]>> = {
   ok: [108, 154, 43],
 };
 
-/** Five rows of three dots for each digit, and for the plus of more than nine. */
+/** A 3x5 pixel font for the digits and for the plus sign in "9+". */
 const glyphs: Readonly<Record<string, string>> = {
   "0": "111101101101111",
   "1": "010110010010111",
@@ -28,8 +28,8 @@ const glyphs: Readonly<Record<string, string>> = {
 };
 
 /**
- * Pure. A disc in the colour of the level with the count in it, and a ring where there is nothing to count, as rows of BGRA pixels whose
- * colours are multiplied by their opacity.
+ * Draws the tray icon as premultiplied BGRA pixels: a disc in the level's colour showing the count, or a ring if the
+ * count is zero.
  */
 export function trayIcon(level: Level, count: number): Buffer {
   const pixels = Buffer.alloc(iconSize * iconSize * 4);

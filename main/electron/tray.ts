@@ -4,10 +4,10 @@ import { iconSize, trayIcon } from "./tray-icon";
 
 type Attention = EventPayload<"attention:changed">;
 
-/** Shows beside the desktop's clock how many clusters need a person. Where a desktop has no such place nothing happens. */
+/** Creates the tray icon, which shows how many clusters need attention. Does nothing if the system has no tray. */
 export function createTray(open: () => void): {
   readonly show: (attention: Attention) => void;
-  /** Nobody looks now: what was shown may be otherwise. */
+  /** Shows the state as unknown, because monitoring has stopped and the last state may be out of date. */
   readonly doubt: () => void;
 } {
   let tray: Tray | null = null;
@@ -26,7 +26,7 @@ export function createTray(open: () => void): {
       return;
     }
     tray.setToolTip(title);
-    // Many desktops show the menu alone: what is wrong is told there too.
+    // Repeat the status in the menu, because many desktop environments show no tooltip.
     tray.setContextMenu(
       Menu.buildFromTemplate([
         { label: title, enabled: false },

@@ -1,4 +1,7 @@
-/** Where the window was, in Electron's own pixels. A convenience: it may be lost, and must never stop the start. */
+/**
+ * The window's saved size and position, in device-independent pixels. Losing this data is acceptable and must never
+ * prevent startup.
+ */
 export interface WindowPlace {
   readonly width: number;
   readonly height: number;
@@ -7,7 +10,7 @@ export interface WindowPlace {
   readonly isMaximized: boolean;
 }
 
-/** The part of a screen that windows may take. */
+/** The area of a display that is available to windows. */
 export interface Area {
   readonly x: number;
   readonly y: number;
@@ -17,10 +20,13 @@ export interface Area {
 
 export const smallestWindow = { width: 900, height: 600 };
 const standard: WindowPlace = { width: 1440, height: 900, isMaximized: false };
-/** So much of the window must lie on a screen that a person can take hold of it. */
+/** The minimum part of the window, in pixels, that must be on a display so that the user can drag it. */
 const graspPixels = 100;
 
-/** What was kept, as far as it is a place and a screen of now shows it. */
+/**
+ * Validates saved window bounds. Uses the default size if they are invalid, and drops the position if it is not on any
+ * connected display.
+ */
 export function fittingPlace(kept: unknown, areas: readonly Area[]): WindowPlace {
   const place = (typeof kept === "object" && kept !== null ? kept : {}) as Partial<Record<keyof WindowPlace, unknown>>;
   const { width, height, x, y } = place;

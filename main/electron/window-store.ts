@@ -4,15 +4,15 @@ import Store from "electron-store";
 import { currentFormat, isRecord, readFormat } from "../files/format-version";
 import type { WindowPlace } from "./window-place";
 
-/** The window's place between two starts. */
+/** Persists the window's size and position across restarts. */
 export interface WindowStore {
   read(): unknown;
   write(place: WindowPlace): void;
 }
 
 /**
- * electron-store throws on a file it cannot read and takes a full disk for success (11.0.2), so it holds this and nothing else: a place that
- * is lost is a window in the middle. What must not be lost goes through a `Document` of the store.
+ * Opens the store for the window bounds. electron-store 11.0.2 throws on an unreadable file and ignores a full disk, so
+ * it is used only for this expendable data. Important data must use a `Document`.
  */
 export function openWindowStore(directory: string): WindowStore {
   const open = (): Store<{ format: number; place: unknown }> =>

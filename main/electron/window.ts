@@ -13,7 +13,10 @@ export function registerScheme(): void {
   protocol.registerSchemesAsPrivileged([{ scheme: appScheme, privileges: { standard: true, secure: true } }]);
 }
 
-/** The view's libraries set style attributes, which only `unsafe-inline` allows; scripts come from the app's own files and nowhere else. */
+/**
+ * Styles need `unsafe-inline` because the UI libraries set style attributes. Scripts may load only from the app's own
+ * files.
+ */
 const contentSecurityPolicy = [
   "default-src 'none'",
   "script-src 'self'",
@@ -35,10 +38,10 @@ const types: Readonly<Record<string, string>> = {
   ".woff2": "font/woff2",
 };
 
-/** What a page may ask for: to put text on the clipboard when a person clicks on Copy. */
+/** The only permission granted to the page: writing text to the clipboard, for the Copy buttons. */
 const allowedPermission = "clipboard-sanitized-write";
 
-/** Serves the view's files and nothing else, and denies every other permission a page could ask for. */
+/** Restricts the session to serving the renderer's files, and denies all permissions except clipboard writes. */
 export function lockSession(rendererDirectory: string): void {
   protocol.handle(appScheme, async (asked) => {
     const path = pathOf(rendererDirectory, asked.url);
@@ -54,7 +57,7 @@ export function lockSession(rendererDirectory: string): void {
         },
       });
     } catch {
-      // Whatever the reason, there is nothing to show under this address.
+      // Treat any read error as "not found".
       return new Response(null, { status: 404 });
     }
   });
@@ -64,7 +67,7 @@ export function lockSession(rendererDirectory: string): void {
   session.defaultSession.setPermissionCheckHandler((_contents, permission) => permission === allowedPermission);
 }
 
-/** The file of an address, or null when it leads out of the directory. */
+/** Maps an app URL to a file path. Returns null if the path would be outside the directory. */
 export function pathOf(directory: string, address: string): string | null {
   if (originOf(address) !== appOrigin) return null;
   const { pathname } = new URL(address);
@@ -72,14 +75,14 @@ export function pathOf(directory: string, address: string): string | null {
   try {
     name = decodeURIComponent(pathname === "/" ? "/index.html" : pathname);
   } catch {
-    // A percent sign that starts nothing names no file.
+    // The URL contains invalid percent-encoding.
     return null;
   }
   const path = normalize(join(directory, name));
   return path.startsWith(directory + sep) && !path.includes("\0") ? path : null;
 }
 
-/** What holds for every page, also one that nobody sees. */
+/** Security settings for every window, including hidden ones. */
 export const locked = {
   sandbox: true,
   contextIsolation: true,
@@ -88,13 +91,16 @@ export const locked = {
   webSecurity: true,
 } as const;
 
-/** A view that ends at once again and again must not spin. */
+/** The delay before reloading a crashed renderer, which prevents a tight crash loop. */
 const redrawAfterMs = 500;
 
 const zoomStep = 0.5;
 const mostZoom = 4;
 
-/** The usual keys for larger, smaller and as it was: the menu knows neither Ctrl = nor the number pad. Null for any other key. */
+/**
+ * Returns the zoom level after a zoom shortcut, or null for any other key. Needed because menu accelerators cover
+ * neither Ctrl+= nor the numeric keypad.
+ */
 function zoomAfter(level: number, { type, control, meta, alt, key }: Input): number | null {
   if (type !== "keyDown" || alt || !(control || meta)) return null;
   if (key === "0") return 0;
@@ -102,7 +108,7 @@ function zoomAfter(level: number, { type, control, meta, alt, key }: Input): num
   return key === "-" ? Math.max(-mostZoom, level - zoomStep) : null;
 }
 
-/** The only place where a window is made that a person sees. */
+/** Creates the main window, which is the app's only visible window. */
 export function createWindow(preloadPath: string, store: WindowStore, origin: string): BrowserWindow {
   const areas = screen.getAllDisplays().map(({ workArea }) => workArea);
   const { isMaximized, ...place } = fittingPlace(store.read(), areas);
@@ -131,9 +137,9 @@ export function createWindow(preloadPath: string, store: WindowStore, origin: st
   window.on("close", () => store.write({ ...window.getNormalBounds(), isMaximized: window.isMaximized() }));
   window.once("ready-to-show", () => window.show());
   const load = (): void => void window.loadURL(`${origin}/index.html`);
-  // Whatever ended the view's process, the core goes on; the view is drawn anew from what the core knows.
+  // Reload the page if the renderer process exits. The core keeps running and supplies the state again.
   webContents.on("render-process-gone", () => setTimeout(() => !window.isDestroyed() && load(), redrawAfterMs));
-  // An empty page is the one address that the engine opens without asking; it can ask for nothing, and is left at once.
+  // Chromium opens about:blank without a will-navigate event. That page cannot send requests, so just reload the app.
   webContents.on("did-navigate", (_event, url) => !url.startsWith(`${origin}/`) && load());
   load();
   return window;

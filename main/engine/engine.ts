@@ -34,15 +34,18 @@ import { createVersionRule, gateByVersion, type VersionSupport } from "./shared/
 
 export { applyOperatorCommands } from "./shared/service-control";
 
-/** A setting of one member, found by discovery and correctable by hand: its label is the message `<engine>/setting.<name>`. No secret is one. */
+/**
+ * A member setting that discovery finds and the user can override. Its label is the message `<engine>/setting.<name>`.
+ * Settings never contain secrets.
+ */
 export interface SettingField {
   readonly kind: "text" | "number" | "flag";
-  /** Null: must be found or given. */
+  /** Null means that the value must be discovered or entered by the user. */
   readonly default: SettingValue | null;
 }
 export type SettingFields = Readonly<Record<string, SettingField>>;
 
-/** A member whose settings were checked against the engine's fields. */
+/** A member with its settings, validated against the engine's setting fields. */
 export interface Site<F extends SettingFields> {
   readonly member: string;
   readonly node: string;
@@ -51,66 +54,82 @@ export interface Site<F extends SettingFields> {
   };
 }
 
-/** One member with what was read of it in this cycle. */
+/** One member with its readings from this polling cycle. */
 export interface MemberReadings<F extends SettingFields, P extends Probes> {
   readonly site: Site<F>;
   readonly reachability: Reachability;
   readonly readings: Readings<P>;
-  /** Of each probe the reading before this one, which rates of counters are made from: of the cycle before, or older where this one was kept. */
+  /**
+   * The previous reading of each probe, used to compute rates from counters. It may be older than one cycle if the
+   * reading was cached.
+   */
   readonly previous?: Readings<P>;
-  /** Of the services that are asked over TLS. */
+  /** The certificates of the services that are queried over TLS. */
   readonly certificates?: readonly Reading<SeenCertificate>[];
 }
 
-/** An engine: its settings `F`, the probes `P` put to a member, and the snapshot `S` of its cluster joined from all readings. */
+/**
+ * The interface that every engine implements. `F` is its settings, `P` the probes run on each member, and `S` the
+ * cluster snapshot built from all readings.
+ */
 export interface Engine<F extends SettingFields, P extends Probes, S> {
   readonly id: string;
   readonly settings: F;
   readonly messages: Readonly<Record<Language, Catalogue>>;
   /** Null for engines that are not discovered as clusters, such as the host itself. */
   readonly discovery: Discovery | null;
-  /** Every engine in the registry declares them; the host engine has none. */
+  /** The supported versions. Every engine in the registry declares them; the host engine does not. */
   readonly versions?: VersionSupport<S>;
   probes(site: Site<F>): P;
-  /** Pure. A reading that failed stays missing with its reason; it never becomes zero. */
+  /**
+   * Builds the snapshot without side effects. A failed reading stays missing with its reason and never becomes zero.
+   */
   snapshot(members: readonly MemberReadings<F, P>[]): S;
-  /** One entry a member, in the order of the inventory. */
+  /** Returns one entry per member, in inventory order. */
   members(snapshot: S): readonly EngineMember[];
-  /** Left out where the tables of `consistency` tell who copies from whom, and that is all. */
+  /**
+   * Returns layout hints for the topology diagram. Omit it if the tables in `consistency` fully describe replication.
+   */
   drawing?(snapshot: S): Drawing;
   readonly health: readonly HealthRule<S>[];
   balance(snapshot: S): readonly Balance[];
   consistency(snapshot: S): Consistency;
   tolerance(snapshot: S): readonly Tolerance[];
   /**
-   * What the end of each member would mean while the `ended` ones are gone with it, as the others of its host are; one that is gone already,
-   * or that nothing certain can be said of, is left out.
+   * Predicts the impact of each member failing together with the `ended` members, such as those on the same host.
+   * Members that are already down, or whose impact is unknown, are omitted.
    */
   ifGone(snapshot: S, ended: ReadonlySet<string>): readonly IfGone[];
-  /** Null where the engine keeps none that is worth reading. */
+  /** Null if the engine has no useful logs. */
   readonly logs: EngineLogs<F> | null;
   readonly recoveries: readonly RecoveryAction<S>[];
   readonly preflight?: PreflightSupport<S>;
-  /** Pure. Holds a claim of its recoveries against a snapshot; made by `checkBy`. */
+  /** Evaluates a recovery condition against a snapshot, without side effects. Create it with `checkBy`. */
   judge(snapshot: S, claim: Condition): Sentence | null;
 }
 
-/** Where an engine's members write their logs, and what known lines mean. Read when a person asks, never in a cycle. */
+/**
+ * Describes where an engine's members write their logs and what known lines mean. Logs are read on request, never
+ * during polling.
+ */
 export interface EngineLogs<F extends SettingFields> {
-  /** Tried in order until one can be read. */
+  /** Returns the log sources, which are tried in order until one can be read. */
   sources(site: Site<F>): readonly LogSource[];
   /**
-   * The time of a line as it is written there, such as `2026-11-24T10:58:12.345Z`, or null where it tells none. `+08` or `CST` may stand in
-   * place of the `Z`; without a zone it is the host's own time. Pure.
+   * Extracts a line's timestamp as written, such as `2026-11-24T10:58:12.345Z`, or null if it has none. The zone may
+   * also be `+08` or `CST`; without a zone, the host's local time is assumed.
    */
   timeOf(line: string): string | null;
-  /** The first that matches explains a line. Patterns must be linear in time. */
+  /** The first matching pattern explains a line. Patterns must run in linear time. */
   readonly patterns: readonly LogPattern[];
 }
 
 export type LogSource =
   | { readonly kind: "file"; readonly path: string }
-  /** A file that gets a new name from time to time: the file `list` names it after `word`, from its own directory if it is relative. */
+  /**
+   * A rotated log file. Its current path follows `word` in the file `list`; a relative path is resolved against the
+   * directory of `list`.
+   */
   | { readonly kind: "listed"; readonly list: string; readonly word: string }
   /** `uid` is the owner of a user unit. */
   | { readonly kind: "journal"; readonly unit: string; readonly uid?: number }
@@ -118,14 +137,14 @@ export type LogSource =
   | { readonly kind: "container"; readonly command: Command; readonly name: string };
 
 export interface LogPattern {
-  /** `<engine>/log.<what-it-means>`; the message and its `.remedy` explain the line. */
+  /** The message code, in the form `<engine>/log.<name>`. That message and its `.remedy` explain the line. */
   readonly code: string;
   readonly level: Level;
   readonly pattern: RegExp;
   /**
-   * Who writes it has noticed that the leader is gone. Where a lock runs out nobody writes of a loss, and it is the line of who acts on it.
-   * Not for a line that is repeated for as long as somebody is away.
-   * A pattern where only some of its lines are about a leader.
+   * Set if the line shows that the member has detected the loss of the leader. If a lock simply expires, mark the line
+   * of the member that reacts to it. Do not set it on lines that repeat while a member is down. Use a RegExp if only
+   * some matching lines concern the leader.
    */
   readonly noticesLoss?: true | RegExp;
 }
@@ -140,71 +159,82 @@ export interface EngineMember {
 type SeenLevel = Exclude<Level, "ok" | "unknown">;
 
 interface RuleOf<S, Seen> {
-  /** Codes this finding explains; the view folds those under it. */
+  /** The codes of findings that this finding causes. The UI nests them under it. */
   readonly explains?: readonly FindingCode[];
   /** Set by `shared/unmonitored.ts`. */
   readonly findsUnmonitored?: true;
-  /** Pure. Where it is seen: an empty list means it was looked for and is not so. */
+  /**
+   * Returns the occurrences of the problem, without side effects. An empty list means that the problem was checked for
+   * and is absent.
+   */
   find(snapshot: S): readonly Seen[];
 }
 
-/** A rule whose readings are there or whose finding is not made. */
+/** A rule that reports only confirmed findings. */
 interface CertainRule<S> extends RuleOf<S, Detection> {
   readonly code: FindingCode;
   readonly level: SeenLevel;
 }
 
-/** A rule that may not be able to tell: its `.doubt` words say so, and what to do that changes nothing. */
+/**
+ * A rule that may lack the readings to confirm its finding. Its `.doubt` messages then explain this and give a
+ * read-only remedy.
+ */
 interface DoubtfulRule<S> extends RuleOf<S, DoubtfulDetection> {
   readonly code: DoubtfulCode;
   readonly level: SeenLevel;
 }
 
-/** A rule that only says what could not be read. */
+/** A rule that only reports what could not be read. */
 interface UnreadRule<S> extends RuleOf<S, Doubt> {
   readonly code: FindingCode;
   readonly level: "unknown";
 }
 
-/** Says what is wrong. One that may be in doubt does not compile without its words for the doubt. */
+/**
+ * A rule that detects one kind of problem. A rule that can be unconfirmed does not compile without its `.doubt`
+ * messages.
+ */
 export type HealthRule<S> = CertainRule<S> | DoubtfulRule<S> | UnreadRule<S>;
 
-/** Findings with a text for when they cannot be told: `<code>.doubt` and `<code>.doubt.remedy`. */
+/** The codes of findings that have messages for the unconfirmed case: `<code>.doubt` and `<code>.doubt.remedy`. */
 export type DoubtfulCode = {
   [C in Code]: [`${C}.doubt`, `${C}.doubt.remedy`] extends readonly Code[] ? C : never;
 }[Code];
 
-/** Something seen for certain. */
+/** A confirmed occurrence of a problem. */
 export interface Detection {
   readonly subject: Subject;
   readonly facts: Readonly<Record<string, Fact>>;
   readonly evidence: readonly EvidenceId[];
-  /** Raises or lowers the rule's own level for this detection, by thresholds the rule states. */
+  /** Overrides the rule's level for this detection, based on the rule's thresholds. */
   readonly level?: SeenLevel;
   readonly cannotTell?: never;
 }
 
-/** One that may lack the readings which would tell. */
+/** A detection that may lack the readings needed to confirm it. */
 export interface DoubtfulDetection extends Omit<Detection, "cannotTell"> {
-  /** What is missing; the finding is then of level unknown, and offers nothing that changes a cluster. */
+  /**
+   * Describes the missing readings. If set, the finding has the level unknown and suggests no changes to the cluster.
+   */
   readonly cannotTell?: Sentence;
 }
 export type Doubt = DoubtfulDetection & { readonly cannotTell: Sentence };
 
-/** `kill` ends a hung server that is to be started again; `fence` keeps a replaced server down. */
+/** `kill` terminates a hung server so that it can be restarted; `fence` prevents a replaced server from running. */
 export type ControlAct = "start" | "stop" | "kill" | "fence";
 
-/** Marks a command as the stop or start of a member, so that the planner verifies it. Made by `controlEffect`. */
+/** Marks a command as stopping or starting a member, so that the planner verifies it. Created by `controlEffect`. */
 export interface ControlTag {
   readonly act: ControlAct;
-  /** The member's control text. */
+  /** The member's serialized `control` setting. */
   readonly control: string;
   readonly account: string;
-  /** 0 if the process is not known. */
+  /** The process ID; 0 if it is unknown. */
   readonly pid: number;
 }
 
-/** What a step of a recovery sends. */
+/** The command or service call that a recovery step sends. */
 export type Effect =
   | {
       readonly kind: "run";
@@ -213,11 +243,11 @@ export type Effect =
       readonly secretInput?: SecretInput;
     }
   | SentCall
-  /** One after the other, each sent when the one before has succeeded. */
+  /** Calls that are sent in order, each only after the previous one has succeeded. */
   | { readonly kind: "calls"; readonly calls: readonly [SentCall, ...SentCall[]] };
 /**
- * A secret that a command needs and that no plan or journal may contain. The query runs just before the command is sent. It returns one row
- * with the column `secret`, whose text goes in front of the command's standard input.
+ * A secret that a command needs but that must not appear in a plan or the journal. The query runs just before the
+ * command is sent and returns one row with the column `secret`, which is prepended to the command's standard input.
  */
 export interface SecretInput {
   readonly node: string;
@@ -226,15 +256,18 @@ export interface SecretInput {
 export type SentCall = PostgresCall | RedisCall | HttpCall | KafkaCall | HadoopCall;
 
 /**
- * Something a snapshot shows or does not show. Its code names a judge of the engine and has words for people, its facts are plain data:
- * so it is shown before a run, kept in the journal, and held against fresh readings at any later time.
+ * A condition on a snapshot. Its code selects both the engine's check and the message for the user. Because its
+ * parameters are plain data, it can be shown before a run, stored in the journal and evaluated again later.
  */
 export type Condition = Sentence;
 
-/** Pure. Null when the snapshot shows the claim, else what it shows instead. A missing reading never shows anything. */
+/**
+ * Returns null if the snapshot satisfies the condition, or otherwise a message that describes the actual state. A
+ * missing reading never satisfies a condition.
+ */
 export type Check<S> = (snapshot: S, facts: Readonly<Record<string, Fact>>) => Sentence | null;
 
-/** Judges claims by their codes; a claim that no judge knows is never shown. */
+/** Creates an evaluator that selects the check by condition code. A condition with an unknown code never passes. */
 export function checkBy<S>(judges: Readonly<Record<string, Check<S>>>): Engine<SettingFields, Probes, S>["judge"] {
   return (snapshot, claim) => {
     const judge = Object.hasOwn(judges, claim.code) ? judges[claim.code] : undefined;
@@ -244,156 +277,193 @@ export function checkBy<S>(judges: Readonly<Record<string, Check<S>>>): Engine<S
   };
 }
 
-/** Something sent to a node, with what must be seen before it and after it. Plain data throughout. An undo that nothing can show is always sent. */
+/**
+ * A command or call for a node, with its preconditions and postconditions, all as plain data. A rollback without
+ * postconditions is always sent.
+ */
 export interface Operation {
   readonly title: Sentence;
   readonly node: string;
   readonly effect: Effect;
   readonly deadlineMs: number;
   readonly preconditions: readonly Condition[];
-  /** Must be seen as well, and is waited for: it may take its time to come about, as the end of a server that was told to stop. */
+  /**
+   * Preconditions that may take time to become true and are waited for, such as the exit of a server that was told to
+   * stop.
+   */
   readonly awaited?: readonly Condition[];
   readonly postconditions: readonly Condition[];
 }
 
 export interface Step extends Operation {
-  /** False for a step that only looks. */
+  /** False for a read-only step. */
   readonly changes: boolean;
   readonly undo: Undo;
   /**
-   * It must not stay as the last one. From it to the next step that cannot be taken back, where one certainly comes to nothing, those sent are
-   * taken back at once: that is approved with the plan.
+   * The run must not end right after this step. If any step from here to the next irreversible step definitely fails,
+   * the steps already sent are rolled back immediately. Approving the plan also approves this rollback.
    */
   readonly takesBack?: true;
-  /** It must leave so soon after the step before it was sent, which holds something back for no longer. */
+  /**
+   * The step must be sent within this time after the previous step, whose effect (such as a write pause) expires by
+   * then.
+   */
   readonly withinMs?: number;
-  /** In work that goes from member to member: whose turn it belongs to. Each turn can be done without those before it. */
+  /**
+   * In a rolling operation, the member that this step applies to. Each member's steps must be independent of those for
+   * earlier members.
+   */
   readonly turnOf?: string;
-  /** It restarts its host, and is over when that is back. */
+  /** Set if the step reboots its host. The step finishes when the host is back. */
   readonly reboots?: true;
 }
 
-/** What matters where a step is taken back at once. */
+/** The conditions that govern the immediate rollback of a step. */
 export interface WayBack {
   /**
-   * What does then in place of the preconditions, which may ask for readings that nobody can have. Later it does where a person answers for
-   * what is not read.
+   * Replaces the preconditions in an immediate rollback, because they may need readings that are unavailable. Also
+   * applies to a later rollback if the operator takes responsibility for what cannot be read.
    */
   readonly atOnce?: readonly Condition[];
-  /** Any of these, seen once since the run began, ends the way back for good: later readings may only have missed it. */
+  /**
+   * If any of these is observed once after the run has started, rollback is ruled out permanently, even if later
+   * readings no longer show it.
+   */
   readonly endedBy?: readonly Condition[];
 }
 
 export type Undo =
   | ({ readonly kind: "by" } & Operation & WayBack)
-  /** There is nothing to take back. */
+  /** The step needs no rollback. */
   | { readonly kind: "needless"; readonly reason: Sentence }
-  /** It cannot be taken back, and so neither can any step before it; `unlessSaid`: an answer with these words proves that it did nothing. */
+  /**
+   * The step cannot be rolled back, which also prevents rolling back earlier steps. A response that contains
+   * `unlessSaid` proves that the step changed nothing.
+   */
   | { readonly kind: "none"; readonly reason: Sentence; readonly unlessSaid?: string };
 
 export interface RecoveryAction<S> {
-  /** `<engine>/<what-is-done>` */
+  /** The recovery's ID, in the form `<engine>/<action-name>`. */
   readonly action: string;
   readonly risk: Risk;
   readonly answers: readonly FindingCode[];
-  /** Pure. Whom it could act on, each with the reasons not to; an empty list with `objections` says why nobody. */
+  /**
+   * Lists the possible targets, each with its blockers. If the list is empty, `objections` gives the reason. Has no
+   * side effects.
+   */
   targets(snapshot: S): readonly {
     readonly target: string;
     readonly objections: readonly Sentence[];
-    /** The member that gives its leading role up by it, as is wanted before that one is stopped. */
+    /** The member that gives up its leader role through this recovery, as is needed before stopping it. */
     readonly relieves?: string | undefined;
   }[];
   objections(snapshot: S): readonly Sentence[];
-  /** Pure: the same snapshot gives the same steps. Called only where there are no objections. */
+  /** Builds the steps; the same snapshot must always give the same steps. Called only if there are no blockers. */
   plan(snapshot: S, target: string): PlannedSteps;
-  /** How long fresh readings may take to show the goal. */
+  /** How long to wait for fresh readings to show that the goal was reached. */
   readonly verifyWithinMs: number;
-  /** What it may answer by itself, where a person allowed that kind; left out: only a person starts it. */
+  /**
+   * The findings that can trigger this recovery automatically if its kind is enabled. Absent if it can only be started
+   * manually.
+   */
   readonly byItself?: { readonly kind: AutomaticKind; readonly answers: readonly FindingCode[] };
 }
 
 export interface PlannedSteps {
   readonly steps: readonly Step[];
   readonly warnings: readonly Sentence[];
-  /** What the snapshot shows that the plan rests on; it is also what an undo has to bring back. */
+  /** Conditions in the snapshot that the plan depends on. A rollback must restore them. */
   readonly assumptions: readonly Condition[];
-  /** What will be so in the end. */
+  /** Conditions that must hold when the plan has finished. */
   readonly goal: readonly Condition[];
-  /** Why it cannot be done after all, where only the making of the plan shows it. */
+  /** Blockers that only became apparent while the plan was being built. */
   readonly objections?: readonly Sentence[];
-  /** Where this target makes the action riskier than it is in general. */
+  /** Set if this target makes the recovery riskier than usual. */
   readonly risk?: Risk;
-  /** The goal must be seen to hold for so long before the run is done; two looks where nothing is said. */
+  /** How long the goal must hold before the run is done. The default is two consecutive polls. */
   readonly watchMs?: number;
 }
 
-/** From the processes and files of one host, and calls to what they serve, to members and to hosts that should be asked next. */
+/** Finds an engine's members on one host, and further hosts to search, using processes, files and service calls. */
 export interface Discovery {
   /** Names of processes, as shell patterns over /proc/<pid>/comm, that `processes` must list for this engine. */
   readonly processNames: readonly string[];
-  /** Asks the host; throws SshError only for what befalls the link. What it cannot read it says in `problems`. */
+  /** Searches the host. Throws SshError only if the connection fails; anything unreadable is reported in `problems`. */
   look(access: NodeAccess, ask: DiscoveryAsk): Promise<Discovered>;
 }
 
-/** The calls a discovery may make beyond the shell, given to it so that an engine stays free of libraries. */
+/**
+ * The host information and service calls available to discovery. They are injected so that engines do not depend on
+ * client libraries.
+ */
 export interface DiscoveryAsk {
-  /** The address this desktop reaches the host at. */
+  /** The address at which this computer reaches the host. */
   readonly address: string;
-  /** All that the host has, that one among them where no gateway stands between. */
+  /** All of the host's own addresses. They include `address` unless the host is behind a gateway. */
   readonly addresses: readonly string[];
-  /** What a person gave to be let in by the services; each part may be empty. */
+  /** The service credentials that the user entered; any field may be empty. */
   readonly given: ServiceAccess;
-  /** The host's processes, listed once for all engines; those of other accounts may show less of themselves. */
+  /** Returns the host's processes, listed once for all engines. Processes of other accounts may have fewer details. */
   processes(): Promise<readonly HostProcess[]>;
-  /** The raw answer, in the form `Call` tells. */
+  /** Makes a service call and returns the raw response, in the format documented on `Call`. */
   call(call: Call): Promise<string>;
-  /** What went wrong with a call, for people. */
+  /** Converts the error of a failed call into a message for the user. */
   reasonOf(error: unknown): Sentence;
 }
 
-/** One process of a host; what the login may not see of it is empty. */
+/** One process on a host. Fields that the login user cannot read are empty. */
 export interface HostProcess {
   readonly pid: number;
   readonly parentPid: number;
-  /** As in /proc/<pid>/comm, at most 15 characters. */
+  /** The process name as in /proc/<pid>/comm, at most 15 characters long. */
   readonly name: string;
   readonly argv: readonly string[];
   readonly account: string;
   readonly program: string;
   readonly workingDirectory: string;
-  /** Where its output goes, when that is a file. */
+  /** The file that receives the process's standard output, if any. */
   readonly outputFile: string;
-  /** What starts and stops it. */
+  /** How the process is started and stopped. */
   readonly service: ServiceControl;
   /** The prefix through which the host reaches the process's files: `/proc/PID/root` in a container, otherwise empty. */
   readonly root?: string;
-  /** The ID by which the process knows itself, as in its pid file. `pid` is the ID on the host. */
+  /** The PID inside the process's own namespace, as written to its pid file. `pid` is the PID on the host. */
   readonly namespacePid?: number;
-  /** Its server-related variables that hold no secret. */
+  /** The server-related environment variables that contain no secret. */
   readonly environment?: Readonly<Record<string, string>>;
   readonly container?: Container | null;
 }
 
 export interface Discovered {
-  /** Members found on this host. Those that share one of their `clusterKeys`, be it through others, belong together. */
+  /**
+   * The members found on this host. Members that share one of their `clusterKeys`, directly or through other members,
+   * form one cluster.
+   */
   readonly members: readonly {
     readonly clusterKeys: readonly string[];
     readonly clusterName: string;
-    /** What tells it apart from others of its cluster on this host, such as `namenode`; its port where left out, if there is another. */
+    /**
+     * A name suffix that distinguishes members of one cluster on the same host, such as `namenode`. The default is the
+     * port, if a suffix is needed.
+     */
     readonly part?: string;
     /**
-     * What the configuration of one that does not answer tells of its cluster. It counts among those that nobody lists: they belong together
-     * that share one of the `places`, or the `name` where no two of it tell different places and no cluster of this `clusterName` answers.
+     * The cluster configuration of a member that does not respond, used only if no cluster lists the member. Such
+     * members are grouped if they share an address in `places`. They are also grouped by `name`, unless their addresses
+     * conflict or a cluster with this `clusterName` responds.
      */
     readonly configured?: { readonly name: string; readonly places: readonly string[] };
     readonly member: Omit<Member, "member">;
   }[];
-  /** Other hosts this one speaks of: names to try in order, the first that the user's own ssh_config knows is preferred. */
+  /**
+   * Other hosts that this host reports. Each has a list of names to try; the first name that the user's ssh_config
+   * knows is preferred.
+   */
   readonly peers: readonly { readonly names: readonly string[] }[];
   readonly problems: readonly Sentence[];
 }
 
-/** An engine whose own types stay its own business; `open` hands them to code that is generic over them. */
+/** An engine with its type parameters hidden. `open` passes the fully typed engine to generic code. */
 export interface AnyEngine {
   readonly id: string;
   readonly settings: SettingFields;

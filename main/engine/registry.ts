@@ -12,10 +12,13 @@ import { redisSentinel } from "./redis-sentinel";
 import { yarn } from "./yarn";
 import { zookeeper } from "./zookeeper";
 
-/** The engine that reads the hosts themselves, beside every cluster's own. */
+/** The engine that monitors the hosts themselves. It runs alongside every cluster's own engine. */
 export const hostEngine: AnyEngine = linux;
 
-/** Every engine whose clusters Evenkeel finds, in the order in which it looks for them. A new engine is one import and one name here. */
+/**
+ * All engines that Evenkeel can discover, in discovery order. To register a new engine, import it and add it to this
+ * list.
+ */
 export const engines: readonly AnyEngine[] = [
   patroni,
   postgresql,

@@ -3,8 +3,8 @@ import { defineEngine, checkBy, type AnyEngine, type MemberReadings, type Settin
 import { missing } from "./shared/figure-of";
 
 /**
- * Stands in for an engine that this version does not know, such as one of a newer version's inventory: its servers are asked nothing and
- * all of them is unknown. Their hosts are read as ever.
+ * Creates a placeholder for an engine that this version does not support, such as one saved by a newer version. Its
+ * servers are not probed and their state is unknown, but their hosts are still monitored.
  */
 export function unknownEngine(id: string): AnyEngine {
   const reason = sentence("request/engine-unknown", { engine: id });

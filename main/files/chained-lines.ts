@@ -1,10 +1,13 @@
 import * as crypto from "node:crypto";
 import { closeSync, openSync, readSync } from "node:fs";
 
-/** What the first line of a chain names as the one before it. */
+/** The value of `previous` in the first line of a hash chain. */
 export const chainStart = "0".repeat(64);
 
-/** A line of a log in which each names the digest of the one before, and that digest. `content` follows in the same object. */
+/**
+ * Builds one line of a hash-chained log and returns it with its digest. The line's JSON object holds the previous
+ * line's digest, followed by the fields of `content`.
+ */
 export function chainedLine(previous: string, content: object): { readonly digest: string; readonly line: Buffer } {
   const body = Buffer.from(JSON.stringify({ previous, ...content }));
   const digest = digestOf(body);
@@ -12,21 +15,24 @@ export function chainedLine(previous: string, content: object): { readonly diges
 }
 
 export interface ChainPlace {
-  /** The digest of the last whole line; before the first line what that is to name, null where that is not known. */
+  /**
+   * The digest of the last complete line. Before the first line, this is the digest that the first line must refer to,
+   * or null if that is unknown.
+   */
   readonly head: string | null;
   readonly lineCount: number;
-  /** Up to the end of the last whole line. */
+  /** The byte offset of the end of the last complete line. */
   readonly wholeBytes: number;
 }
 
 export interface Chain extends ChainPlace {
-  /** What the first line that was read names as the one before it; null where there was none. */
+  /** The `previous` digest of the first line that was read, or null if no line was read. */
   readonly follows: string | null;
-  /** The number of the first line that is not what was written there, counted from 1; null when all are. */
+  /** The 1-based number of the first corrupt or modified line, or null if all lines are intact. */
   readonly damagedLine: number | null;
-  /** Bytes behind the last line: the beginning of one that was never finished. */
+  /** The number of bytes after the last complete line, left by an interrupted write. */
   readonly tornBytes: number;
-  /** These are a line that lacks nothing but its end, as some editors leave it. */
+  /** True if the trailing bytes are a valid line that lacks only its newline, which some editors remove. */
   readonly isUnended: boolean;
 }
 
@@ -36,8 +42,9 @@ const pieceBytes = 2 ** 20;
 const longestLineBytes = 2 ** 28;
 
 /**
- * Reads a chained log from a place on, a piece at a time, and checks every line's digest and its link to the line before. `each` is given
- * the object of every line, good for as long as it is called, and says whether it is one.
+ * Reads a hash-chained log in chunks, starting at `from`, and verifies each line's digest and its link to the previous
+ * line. `each` receives each line's JSON in a buffer that is valid only during the call, and returns false if the
+ * record is invalid.
  * ```
  * 5f0c…9a {"previous":"0000…00","wallMs":1790000000000,…}
  * ```
@@ -88,7 +95,10 @@ const opening = ' {"previous":"';
 const openingBytes = Buffer.from(opening);
 const previousAt = 64 + opening.length;
 
-/** Bytes are compared and no texts made: a journal may have a million lines. */
+/**
+ * Returns true if the line links to the digest `head`. Compares bytes instead of decoding the line, because a journal
+ * may have a million lines.
+ */
 function namesBefore(line: Buffer, head: string | null): boolean {
   const isOne =
     line.length > previousAt + 64 && line.compare(openingBytes, 0, openingBytes.length, 64, previousAt) === 0;
@@ -96,8 +106,8 @@ function namesBefore(line: Buffer, head: string | null): boolean {
 }
 
 /**
- * Whether bytes without an end can be the line that was being written when everything stopped; a power cut may leave zeros in the place of
- * what was not on the disk yet. Anything else, such as a log whose line ends were converted, is no leftover and is not to be cut off.
+ * Returns true if unterminated bytes can be the result of an interrupted write. A power failure may leave zeros in
+ * place of unflushed data. Any other content, such as a log with converted line endings, must not be truncated.
  */
 export function isTorn(bytes: Buffer, head: string | null): boolean {
   let length = bytes.length;
@@ -115,7 +125,7 @@ export function isTorn(bytes: Buffer, head: string | null): boolean {
 
 const longestZeros = 2 ** 22;
 
-/** In one call where the runtime has it, which takes half the time; the app's own may be older. */
+/** The one-shot `crypto.hash` takes half the time, but the app's bundled runtime may be too old to have it. */
 const hashAtOnce = Reflect.get(crypto, "hash") as ((algorithm: string, data: Buffer) => string) | undefined;
 
 function digestOf(body: Buffer): string {

@@ -1,6 +1,9 @@
 import { dirname } from "node:path";
 
-/** The file system does not answer: a network mount whose server is gone keeps whoever asks for as long as it is gone. */
+/**
+ * Thrown when the file system does not respond. A network mount whose server is down blocks every call until the server
+ * returns.
+ */
 export class SilentFile extends Error {
   constructor() {
     super("files/silent");
@@ -15,7 +18,7 @@ interface Turn {
   readonly giveUp: () => void;
 }
 
-/** The files of one directory, asked for one after the other. */
+/** Runs the file operations for one directory one at a time. */
 class Turns {
   readonly #waiting: Turn[] = [];
   #isBusy = false;
@@ -42,7 +45,8 @@ class Turns {
         this.#isSilent = true;
         for (const one of [{ giveUp }, ...this.#waiting.splice(0)]) one.giveUp();
       };
-      // Where this thread stood still meanwhile the answer may be here and not yet taken: that is done before `setImmediate`.
+      // If the event loop was blocked, the result may have arrived without being handled yet. Deferring the timeout
+      // with `setImmediate` lets the result be handled first.
       const late = { look: null as NodeJS.Immediate | null };
       const timer = setTimeout(() => (late.look = setImmediate(silent)), answerMs);
       await begin();
@@ -57,8 +61,9 @@ class Turns {
 const directories = new Map<string, Turns>();
 
 /**
- * Asks for a file that somebody else named; rejects with SilentFile when nothing comes back. There are four threads for all files and all
- * names of hosts, and a mount that hangs keeps each that asks it: so a directory is asked one question at a time, and none while it is silent.
+ * Runs an operation on a user-supplied path, and rejects with `SilentFile` on timeout. Node has four threads for all
+ * file and DNS calls, and a hung mount blocks every thread that touches it. Each directory therefore gets one operation
+ * at a time, and none while it is unresponsive.
  */
 export async function inTurn<T>(path: string, work: () => Promise<T>): Promise<T> {
   const directory = dirname(path);

@@ -1,10 +1,14 @@
 /**
- * The format this version writes. Formats 1 and 2 stored no number. Raise it only for a change that an older version would misread:
- * a new optional key needs no new format, because unknown keys survive a rewrite. See docs/upgrades.md.
+ * The file format version that this release writes. Formats 1 and 2 stored no version number. Increase it only for a
+ * change that an older release would misread. A new optional key needs no new format, because unknown keys survive a
+ * rewrite. See docs/upgrades.md.
  */
 export const currentFormat = 3;
 
-/** The highest `format` of a JSON object, or of the entries of a list; 0 if it has none. */
+/**
+ * Returns the `format` of a JSON object, or the highest `format` among the entries of a list. Returns 0 if there is
+ * none.
+ */
 export function readFormat(value: unknown): number {
   const entries: readonly unknown[] = Array.isArray(value) ? value : [value];
   return entries.reduce<number>(

@@ -6,17 +6,18 @@ import { inTurn } from "./file-turns";
 export type PlainFile =
   | { readonly kind: "read"; readonly bytes: Buffer; readonly about: Stats }
   | { readonly kind: "directory" }
-  /** A pipe, a socket or a device: reading it may never end. */
+  /** The path is a pipe, socket or device, so reading it might block forever. */
   | { readonly kind: "no-plain-file" }
   | { readonly kind: "too-large" };
 
-/** By path and limit, readings that did not begin yet. */
+/** Reads that are queued but have not started, keyed by size limit and path. */
 const waiting = new Map<string, Promise<PlainFile>>();
 
 /**
- * Reads a file that somebody else named: only a plain one, not larger than this whatever its size is said to be, and not for longer than a
- * few seconds. The null device is an empty file. Rejects where it cannot be read, with SilentFile where the file system does not answer.
- * Who asks while another waits in turn for the same gets the same answer: a thousand logins at once ask for one config.
+ * Reads a user-supplied path with a size limit and a timeout of a few seconds. Only regular files are read, and the
+ * null device counts as an empty file. The limit applies even if the reported size is wrong. Rejects if the read fails,
+ * with `SilentFile` if the file system does not respond. Queued reads of the same file share one result, because a
+ * thousand concurrent logins all read the same config.
  */
 export function readPlainFile(path: string, mostBytes: number): Promise<PlainFile> {
   const key = `${mostBytes} ${path}`;
@@ -30,7 +31,7 @@ export function readPlainFile(path: string, mostBytes: number): Promise<PlainFil
   });
   if (!turn.hasBegun) {
     waiting.set(key, read);
-    // One that is given up while it waits never begins.
+    // A read that times out in the queue never starts, so its entry is removed here.
     read.catch(() => void (turn.hasBegun || waiting.delete(key)));
   }
   return read;
@@ -41,7 +42,7 @@ async function readOnce(path: string, mostBytes: number): Promise<PlainFile> {
   const kind = await kindOf(before);
   if (kind === "nothing") return { kind: "read", bytes: Buffer.alloc(0), about: before };
   if (kind !== "file") return { kind };
-  // What took its place since must not make the opening wait.
+  // Open without blocking, in case the file was replaced by a pipe after the stat call.
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const about = await file.stat();
@@ -72,7 +73,10 @@ const problems = {
   "too-large": "files/too-large",
 } as const;
 
-/** The bytes of such a file; what it is instead rejects as well, with a code of the catalogue for its message. */
+/**
+ * Returns the contents of a regular file. Rejects with a message code if the path is not a regular file or the file is
+ * too large.
+ */
 export async function bytesOf(path: string, mostBytes: number): Promise<Buffer> {
   const file = await readPlainFile(path, mostBytes);
   if (file.kind === "read") return file.bytes;

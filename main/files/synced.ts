@@ -1,6 +1,8 @@
 import { closeSync, fsyncSync, openSync, writeSync } from "node:fs";
 
-/** Begins a file with these bytes and returns when they are on the disk; throws where the path is taken or the disk is full. */
+/**
+ * Creates a file with the given bytes and flushes it to disk. Throws if the path already exists or the disk is full.
+ */
 export function writeSynced(path: string, bytes: Buffer): void {
   const handle = openSync(path, "wx", 0o600);
   try {
@@ -11,7 +13,7 @@ export function writeSynced(path: string, bytes: Buffer): void {
   }
 }
 
-/** `writeSync` may write less than it was given, and says so only by its result. */
+/** Writes the entire buffer. `writeSync` may write only part of it, and reports that only through its return value. */
 export function writeWhole(handle: number, bytes: Buffer): void {
   for (let at = 0; at < bytes.length;) {
     const written = writeSync(handle, bytes, at);
@@ -20,7 +22,10 @@ export function writeWhole(handle: number, bytes: Buffer): void {
   }
 }
 
-/** A new name itself must survive a power cut; Windows keeps no directory handles to flush. */
+/**
+ * Flushes a directory so that a new file name survives a power failure. Does nothing on Windows, which cannot flush
+ * directory handles.
+ */
 export function syncDirectory(path: string): void {
   if (process.platform === "win32") return;
   const handle = openSync(path, "r");

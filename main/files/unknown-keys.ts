@@ -16,8 +16,8 @@ interface Issue {
 }
 
 /**
- * Parses stored data and ignores the keys that the schema does not know; null if it is invalid for another reason.
- * zod strips such keys from plain objects, but rejects them in strict objects and in records with fixed keys.
+ * Parses stored data, ignoring keys that are not in the schema. Returns null if the data is invalid for another reason.
+ * zod strips unknown keys from plain objects, but rejects them in strict objects and in records with fixed keys.
  */
 export function parseKnown<T>(schema: Parser<T>, stored: unknown): { readonly value: T } | null {
   const first = schema.safeParse(stored);
@@ -38,8 +38,8 @@ function removeKey(value: unknown, [key, ...rest]: readonly PropertyKey[]): unkn
 }
 
 /**
- * Copies into `next` every key, at any depth, that `stored` has and `known` (its parsed form) lacks.
- * A known key that `next` dropped stays dropped, and a removed list entry takes its unknown keys with it.
+ * Copies into `next` every key, at any depth, that is in `stored` but not in its parsed form `known`. Known keys that
+ * were deleted from `next` are not restored, and neither are the unknown keys of a removed list entry.
  */
 export function restoreUnknownKeys(stored: unknown, known: unknown, next: unknown): unknown {
   if (Array.isArray(stored) && Array.isArray(known) && Array.isArray(next))
@@ -53,7 +53,10 @@ export function restoreUnknownKeys(stored: unknown, known: unknown, next: unknow
   ]) as unknown;
 }
 
-/** Together these identify a list entry across a change. A cluster can be renamed, so `name` counts only without them. */
+/**
+ * These keys together identify a list entry across an update. `name` is used only if none of them is present, because a
+ * cluster can be renamed.
+ */
 const identityKeys = ["clusterId", "member", "node", "service", "target", "fromMs", "code"];
 
 function identify(entry: unknown): string {
@@ -62,13 +65,16 @@ function identify(entry: unknown): string {
   return JSON.stringify(keys.length > 0 ? keys.map((key) => entry[key]) : (entry["name"] ?? null));
 }
 
-/** For each entry of `next`, the index of the entry of `known` it came from: an equal one, else the first left with the same identity. */
+/**
+ * Returns, for each entry of `next`, the index of its source entry in `known`. An equal entry is preferred; otherwise
+ * the first unmatched entry with the same identity is used.
+ */
 function matchEntries(known: readonly unknown[], next: readonly unknown[]): readonly (number | undefined)[] {
   const sources: (number | undefined)[] = next.map(() => undefined);
   for (const describe of [(entry: unknown): string => JSON.stringify(entry), identify]) {
     const taken = new Set(sources);
     const free = new Map<string, number[]>();
-    // Backwards, so that pop() gives the first.
+    // Iterate backwards, so that pop() returns the lowest index.
     for (let index = known.length - 1; index >= 0; index -= 1) {
       if (taken.has(index)) continue;
       const description = describe(known[index]);

@@ -6,7 +6,10 @@ export interface Address {
   readonly port: string | null;
 }
 
-/** Removes what input methods and web pages leave in a cell: full-width forms, the Chinese full stop and invisible characters. */
+/**
+ * Normalizes characters that input methods and web pages leave in a table cell: full-width forms, the Chinese full stop
+ * and invisible characters.
+ */
 export function normalizeCell(text: string): string {
   return text
     .normalize("NFKC")
@@ -21,7 +24,7 @@ const label = /^[\p{L}\p{N}_][\p{L}\p{N}_-]{0,62}$/u;
 export function isHostAddress(text: string): boolean {
   if (isIP(text) !== 0) return true;
   const labels = text.replace(/\.$/, "").split(".");
-  // A name never ends in a number: that is a mistyped IPv4 address, a range of them, or a sum.
+  // A host name never ends in a numeric label. Such text is a mistyped IPv4 address, an address range or a total.
   const isNumeric = /^[\d-]+$/.test(labels.at(-1) ?? "") || /^(?:\d+\.){3}[^.]*$/.test(text);
   return text.length <= 253 && !isNumeric && !placeholder.test(text) && labels.every((one) => label.test(one));
 }
@@ -33,7 +36,7 @@ export function parseAddress(cell: string): Address | null {
   const at = text.lastIndexOf("@");
   const user = at < 0 ? null : text.slice(0, at);
   const rest = text.slice(at + 1);
-  // A colon in the user part would be a password.
+  // Reject a colon in the user part, because it would introduce a password.
   if (user !== null && !/^[^\s:,;]+$/.test(user)) return null;
   if (isIP(rest) === 6) return { host: rest, user, port: null };
   const [, bracketed, plain, port = null] = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/.exec(rest) ?? [];

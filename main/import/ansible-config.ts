@@ -5,20 +5,23 @@ import { inTurn } from "../files/file-turns";
 import { bytesOf } from "../files/plain-file";
 import type { Value, Variables } from "./ansible-value";
 
-/** What an ansible.cfg says that a login is made of. */
+/** The settings in an ansible.cfg that affect SSH logins. */
 export interface AnsibleConfig {
   readonly file: string;
-  /** Holds where the inventory itself says nothing. */
+  /** Default values for variables that the inventory does not set. */
   readonly variables: Variables;
-  /** The inventories that Ansible would read, as absolute paths; none where it names none. */
+  /** The absolute paths of the inventories that Ansible would read. Empty if the file lists none. */
   readonly inventories: readonly string[];
 }
 
 const mostBytes = 2 ** 20;
-/** Ansible is started where its ansible.cfg is, and the inventory often stands some folders below. */
+/**
+ * How many parent directories are searched for ansible.cfg. Ansible runs in the directory of that file, and the
+ * inventory is often a few levels below it.
+ */
 const mostFoldersUp = 4;
 
-/** The settings that are variables of every host, by their sections. */
+/** Maps "section setting" names in ansible.cfg to the host variables for which they provide defaults. */
 const asVariables: Readonly<Record<string, string>> = {
   "defaults remote_user": "ansible_user",
   "defaults remote_port": "ansible_port",
@@ -29,8 +32,9 @@ const asVariables: Readonly<Record<string, string>> = {
 };
 
 /**
- * The ansible.cfg that Ansible would use for an inventory: the nearest one in its folder or above it, else the user's, else the system's. One in
- * a folder that everybody may write to is passed over, as Ansible does. Null where there is none; rejects where it cannot be read.
+ * Finds the ansible.cfg that applies to an inventory: the nearest one in its directory or a parent, then the user's,
+ * then the system's. World-writable directories are skipped, as in Ansible. Returns null if there is none, and rejects
+ * if the file cannot be read.
  */
 export async function configFor(inventory: string): Promise<AnsibleConfig | null> {
   const above = [dirname(inventory)];
@@ -45,7 +49,7 @@ export async function configFor(inventory: string): Promise<AnsibleConfig | null
   return null;
 }
 
-/** Rejects where it cannot be read. */
+/** Reads an ansible.cfg. Rejects if the file cannot be read. */
 export async function readAnsibleConfig(file: string): Promise<AnsibleConfig> {
   const settings = settingsIn((await bytesOf(file, mostBytes)).toString("utf8"));
   const variables = new Map<string, Value>();
@@ -64,7 +68,10 @@ export async function readAnsibleConfig(file: string): Promise<AnsibleConfig> {
   return { file, variables, inventories };
 }
 
-/** Relative to where the file stands; what begins with `~/` is left to whoever logs in. */
+/**
+ * Resolves a path relative to the config file's directory. A path that starts with `~/` is left for the SSH login to
+ * expand.
+ */
 function pathFrom(file: string, path: string): string {
   return isAbsolute(path) || path.startsWith("~/") ? path : join(dirname(file), path);
 }
@@ -75,10 +82,10 @@ interface Setting {
 }
 
 /**
- * By section and name.
+ * Parses the settings of an ansible.cfg, keyed by section and name.
  * ```
  * [defaults]
- * remote_user = root      ; a comment
+ * remote_user = root ; a comment
  * private_key_file: ~/.ssh/ops
  * ```
  */

@@ -1,4 +1,5 @@
-// Inventories whose groups list their hosts and children by name: TOML, and the JSON that `ansible-inventory --list` prints.
+// Reads a TOML inventory. Its groups list their hosts and children by name, like the JSON output of `ansible-inventory
+// --list`.
 import { parse, TomlError } from "smol-toml";
 import { isRecord } from "../files/format-version";
 import { addChild, addHosts, addProblem, groupOf, setGroupVariable, type Inventory } from "./ansible-inventory";
@@ -15,14 +16,18 @@ export function readAnsibleToml(text: string, file: string, inventory: Inventory
   }
 }
 
-/** Returns false, and reads nothing, if the text is not the output of `ansible-inventory --list` or of an inventory script. */
+/**
+ * Reads the output of `ansible-inventory --list` or of an inventory script. Returns false, without changing the
+ * inventory, if the text is in another format.
+ */
 export function readAnsibleList(text: string, file: string, inventory: Inventory): boolean {
   if (!text.trimStart().startsWith("{")) return false;
   let json: unknown;
   try {
     json = JSON.parse(text);
   } catch (error) {
-    // YAML's flow style starts with a brace too, and its reader reports the line of a mistake.
+    // YAML's flow style also starts with a brace, so leave the text to the YAML reader, which reports the line of an
+    // error.
     if (error instanceof SyntaxError) return false;
     throw error;
   }
@@ -60,7 +65,7 @@ function addHost(inventory: Inventory, group: string, pattern: string, variables
   addHosts(inventory, group, { ...found, variables: new Map(values), at });
 }
 
-/** A list of names counts as a mapping without values. */
+/** Returns the entries of a mapping. A list of names is treated as a mapping without values. */
 function listEntries(value: unknown): readonly (readonly [string, unknown])[] {
   if (Array.isArray(value)) return value.map((name) => [String(name), undefined]);
   return isRecord(value) ? Object.entries(value) : [];

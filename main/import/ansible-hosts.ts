@@ -6,7 +6,10 @@ import type { Value, Variables } from "./ansible-value";
 import { namesOf, problem, type FoundHosts, type Position } from "./found";
 import { readSshArguments, type SshArguments } from "./ssh-arguments";
 
-/** The variables that say how to log in; of two names for one thing Ansible takes the last that is set. */
+/**
+ * The variables that define the SSH login. If several aliases of a variable are set, Ansible uses the last one in its
+ * list.
+ */
 const hostNames = ["ansible_host", "ansible_ssh_host"];
 const userNames = ["ansible_user", "ansible_ssh_user"];
 const portNames = ["ansible_port", "ansible_ssh_port"];
@@ -14,12 +17,15 @@ const keyNames = ["ansible_private_key_file", "ansible_ssh_private_key_file"];
 const passwordNames = ["ansible_password", "ansible_ssh_pass", "ansible_ssh_password"];
 const overSsh = new Set(["ssh", "smart", "paramiko", "paramiko_ssh", "ansible.builtin.ssh"]);
 
-/** From joined variables to logins. What is sealed, a template, or not understood leaves its host out. */
+/**
+ * Builds SSH logins from each host's merged variables. A host is skipped if a login variable is vault-encrypted, a
+ * template or invalid.
+ */
 export function ansibleHosts(
   inventory: Inventory,
   folders: FolderVariables,
   file: string,
-  /** What holds where the inventory says nothing. */
+  /** Default values for variables that the inventory does not set. */
   standard: Variables = new Map(),
 ): FoundHosts {
   const hosts: ImportedHost[] = [];
@@ -51,7 +57,7 @@ interface Said {
 }
 
 interface ReadLogin {
-  /** Null: not reached over SSH, or not understood. */
+  /** Null if the host does not use SSH or its login settings are invalid. */
   readonly login: Login | null;
   readonly unread: readonly Said[];
   readonly notTaken: readonly Said[];
@@ -84,7 +90,8 @@ function loginOf(name: string, variables: Variables, standard: Variables, file: 
     const at = variables.get(variable)?.at;
     if (at !== undefined) notTaken.push({ at, code: "import/password", facts: { variable } });
   }
-  // ansible_ssh_args stand before what the variables say on ssh's command line, the others behind; the first wins.
+  // On the ssh command line, ansible_ssh_args comes before the login variables and the other arguments come after them.
+  // The first value wins.
   const before = read[0];
   const keys = [...(before?.identityFiles ?? []), ...(key === null ? [] : [key.text]), ...restKeys(read)];
   const about = [key, host, port, user, ...given.map(({ text }) => text)].find((one) => one !== null);
@@ -101,7 +108,7 @@ function loginOf(name: string, variables: Variables, standard: Variables, file: 
         code: "import/jump-key",
         facts: { key: one.jumpKeys.join(", "), jump: jump ?? "" },
       });
-  // `%r` is the user of the host itself; where that is left to ssh_config, so is the other.
+  // `%r` expands to the target host's user. If that user is left to ssh_config, the jump host cannot be resolved here.
   const isJumpUnclear = jump?.includes("%r") === true && loginUser === null;
   if (isJumpUnclear) unread.push({ at, code: "import/argument-unread", facts: { variable: "ssh", option: jump } });
   const draft = {
@@ -126,7 +133,7 @@ function restKeys(read: readonly (SshArguments | null)[]): readonly string[] {
   return read.slice(1).flatMap((one) => one?.identityFiles ?? []);
 }
 
-/** What a host may be called where it is kept. */
+/** Returns true if the name is valid for a saved host. */
 export function isHostName(name: string): boolean {
   return name !== "" && name.length <= 255 && !/\p{Cc}/u.test(name);
 }
@@ -139,10 +146,13 @@ interface Draft {
   readonly jump: string | null;
 }
 
-/** `ops@bastion:2222`, `ssh://bastion`, `[2001:db8::1]:22`, or `none`. */
+/** Matches one jump host: `ops@bastion:2222`, `ssh://bastion`, `[2001:db8::1]:22`, or `none`. */
 const jumpHop = /^(?:ssh:\/\/)?(?:[^\s@,-][^\s@,]*@)?(?:\[[\da-fA-F:.%]+\]|[^\s:@,[\]-][^\s:@,[\]]*)(?::\d{1,5})?$/;
 
-/** Null where a part is none: a port out of range, or a name that begins with a hyphen and would be an option to ssh. */
+/**
+ * Builds a login. Returns null if a field is invalid, such as a port out of range or a name with a leading hyphen,
+ * which ssh would read as an option.
+ */
 export function loginFrom({ host, user, port, identityFile, jump }: Draft): Login | null {
   const isName = (text: string): boolean => /^[^\s\p{Cc}-][^\s\p{Cc}]*$/u.test(text);
   if (!isName(host) || (user !== null && !isName(user)) || (port !== null && !/^\s*\d+\s*$/.test(port))) return null;
@@ -166,7 +176,10 @@ function isSaid(value: Value | undefined): value is Value {
   return value !== undefined && !(value.kind === "plain" && value.value === null);
 }
 
-/** The last of these that is set; sealed ones, templates and what is no plain value are said and give nothing. */
+/**
+ * Returns the text of the last of these variables that is set. If the value is vault-encrypted, a template or not a
+ * scalar, records a problem and returns null.
+ */
 function textOf(names: readonly string[], variables: Variables, unread: Said[]): Text | null {
   let found: { readonly name: string; readonly value: Value } | null = null;
   for (const name of names) {
@@ -202,7 +215,7 @@ function argumentsOf(text: Text | null, variable: string, unread: Said[], notTak
   return read;
 }
 
-/** What is said of many hosts for one line is said once, with their names. */
+/** Merges identical problems from the same line into one problem that lists the affected hosts. */
 class Gathered {
   readonly #said = new Map<string, Said & { readonly hosts: string[] }>();
 

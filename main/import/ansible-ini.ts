@@ -14,7 +14,7 @@ import { shellWords } from "./shell-words";
 
 type State = "hosts" | "children" | "vars";
 
-/** Groups that were named before they are declared, with where and what asked for them. */
+/** A reference to a group that may not have been declared yet, with the position and section type of the reference. */
 interface Pending {
   readonly name: string;
   readonly state: "children" | "vars";
@@ -22,10 +22,11 @@ interface Pending {
 }
 
 /**
- * Reads an INI inventory by Ansible's own rules, into what was read before it where there are several; a line it would refuse is a problem, and the lines after it are still read.
+ * Parses an INI inventory by Ansible's rules and adds it to `inventory`. A line that Ansible would reject is recorded
+ * as a problem, and parsing continues.
  * ```
  * [db]
- * db[01:12] ansible_port=2222 ansible_user=ops   # comment
+ * db[01:12] ansible_port=2222 ansible_user=ops # comment
  * [db:vars]
  * ansible_ssh_common_args='-J bastion'
  * [all_dbs:children]
@@ -45,7 +46,7 @@ export function readAnsibleIni(text: string, file: string, inventory = emptyInve
     if (section !== null) {
       group = section[1] ?? "";
       const found = stateOf(section[2]);
-      // Whatever stands below an unknown section is not taken for hosts.
+      // Lines in a section of unknown type are not treated as hosts.
       if (found === null) addProblem(inventory, at, "import/section-unknown", { section: section[2] ?? "" });
       state = found ?? "vars";
       groupOf(inventory, group);

@@ -20,7 +20,7 @@ export interface Group {
   priority: number;
 }
 
-/** An inventory as it is written, before variables are joined. */
+/** An Ansible inventory as written, before host and group variables are merged. */
 export interface Inventory {
   readonly groups: Map<string, Group>;
   /** Each host's own variables. */
@@ -36,7 +36,10 @@ export function emptyInventory(): Inventory {
   return inventory;
 }
 
-/** What cannot be understood is kept too, and an alias leads to it as often as to anything else. */
+/**
+ * Records a problem. Problems count against the budget, because they use memory and YAML aliases can repeat them any
+ * number of times.
+ */
 export function addProblem(
   inventory: Inventory,
   at: Position,
@@ -56,7 +59,10 @@ export function groupOf(inventory: Inventory, name: string): Group {
   return group;
 }
 
-/** Sets a group's variable, for what stands at this place; its priority is no variable to Ansible, and must be a whole number. */
+/**
+ * Sets a group variable. As in Ansible, `ansible_group_priority` sets the group's priority instead, and must be an
+ * integer.
+ */
 export function setGroupVariable(inventory: Inventory, group: string, name: string, value: Value, at: Position): void {
   const { variables } = groupOf(inventory, group);
   inventory.budget.spend(stepsOfVariable, at);
@@ -75,16 +81,16 @@ function wholeNumber(value: string | number | boolean | null): number | null {
   return value === null ? null : Math.trunc(Number(value));
 }
 
-/** Hosts as one entry names them. */
+/** The hosts defined by one inventory entry. */
 export interface WrittenHosts {
   readonly names: readonly string[];
-  /** Behind the name. */
+  /** The port written after the host name, if any. */
   readonly port: number | null;
   readonly variables: Variables;
   readonly at: Position;
 }
 
-/** Adds hosts to a group. A port behind a name counts only where the host is named for the first time, as in Ansible. */
+/** Adds hosts to a group. As in Ansible, a port after the name applies only the first time the host appears. */
 export function addHosts(inventory: Inventory, group: string, { names, port, variables, at }: WrittenHosts): void {
   inventory.budget.spend(names.length * (stepsOfHost + variables.size * stepsOfVariable), at);
   for (const name of names) {
@@ -97,7 +103,7 @@ export function addHosts(inventory: Inventory, group: string, { names, port, var
   }
 }
 
-/** False where the group would come to hold itself. */
+/** Adds a child group. Returns false if that would create a cycle. */
 export function addChild(inventory: Inventory, parent: string, child: string): boolean {
   const below = (name: string): Iterable<string> => inventory.groups.get(name)?.children ?? [];
   if (child === "all" || child === parent || reachedFrom([child], below, inventory.budget).has(parent)) return false;
@@ -105,14 +111,14 @@ export function addChild(inventory: Inventory, parent: string, child: string): b
   return true;
 }
 
-/** These and all that is reached from them, step by step. */
+/** Returns the given names and all names reachable from them through `next`. */
 function reachedFrom(
   names: Iterable<string>,
   next: (name: string) => Iterable<string>,
   budget: Budget,
 ): ReadonlySet<string> {
   const reached = new Set(names);
-  // A set gives what is added to it while it is walked.
+  // Iterating over a Set also visits the items added during the iteration.
   for (const name of reached)
     for (const one of next(name)) {
       budget.spend(stepsOfEdge);
@@ -121,13 +127,14 @@ function reachedFrom(
   return reached;
 }
 
-/** What an inventory that was read to its end says of each host. */
+/** Looks up the groups and variables of each host in a fully parsed inventory. */
 export interface Lookup {
-  /** Every group a host is in, directly or through children, without `all` and `ungrouped`, by name. */
+  /** Returns the sorted names of the host's direct and inherited groups, excluding `all` and `ungrouped`. */
   groupsOf(host: string): readonly string[];
   /**
-   * What holds for a host in the end. Later wins: `all` and then its groups in the file, `all` and then its groups in folders, the host in the
-   * file and in its folder; groups the deeper after the shallower, then by `ansible_group_priority`, then by name.
+   * Returns the host's effective variables. From lowest to highest precedence: `all` and the host's groups in the
+   * inventory file, the same in group_vars, the host in the inventory file, then host_vars. Groups are ordered by
+   * depth, then by `ansible_group_priority`, then by name.
    */
   variablesOf(host: string): Variables;
 }
@@ -140,13 +147,16 @@ export function createLookup(inventory: Inventory, folders: FolderVariables): Lo
   for (const { name, hosts } of inventory.groups.values())
     if (name !== "all") for (const host of hosts) direct.set(host, [...(direct.get(host) ?? []), name]);
 
-  /** A host that is named in any group is not ungrouped, wherever else it stands. */
+  /**
+   * Returns all groups of a host. A host listed in any other group is not in `ungrouped`, even if it is also listed
+   * there.
+   */
   function everyGroupOf(host: string): readonly string[] {
     const named = direct.get(host) ?? [];
     const grouped = named.filter((name) => name !== "ungrouped");
     const from = grouped.length === 0 ? ["ungrouped"] : grouped;
     const found = new Set(reachedFrom(from, (name) => parents.get(name) ?? [], budget));
-    // Also where one of its groups is a child of `ungrouped`: Ansible takes the host out of it by itself.
+    // Ansible removes such a host from `ungrouped` even if one of its groups is a child of `ungrouped`.
     if (grouped.length > 0 && grouped.length < named.length) found.delete("ungrouped");
     found.delete("all");
     budget.spend(found.size);
@@ -193,7 +203,10 @@ function parentsOf(inventory: Inventory): ReadonlyMap<string, readonly string[]>
   return parents;
 }
 
-/** The longest way down from `all`; groups without a parent stand right below it. No group holds itself, so each is reached by its last parent. */
+/**
+ * Computes each group's depth as the longest path from `all`. Groups without a parent have depth 1. There are no
+ * cycles, so each group is processed after its last parent.
+ */
 function depthsOf(inventory: Inventory, parents: ReadonlyMap<string, readonly string[]>): ReadonlyMap<string, number> {
   const depths = new Map<string, number>();
   const waitsFor = new Map([...parents].map(([name, above]) => [name, above.length]));
@@ -211,7 +224,7 @@ function depthsOf(inventory: Inventory, parents: ReadonlyMap<string, readonly st
   return depths;
 }
 
-/** Variables from beside the inventory: `group_vars/<name>` and `host_vars/<name>`. */
+/** Variables from `group_vars/<name>` and `host_vars/<name>` next to the inventory. */
 export interface FolderVariables {
   readonly group: (name: string) => Variables;
   readonly host: (name: string) => Variables;

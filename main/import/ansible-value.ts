@@ -1,6 +1,9 @@
 import type { Position } from "./found";
 
-/** A variable of an inventory. What is sealed, or no plain value, stays so: it is never guessed. */
+/**
+ * The value of an inventory variable. Vault-encrypted and structured values are only marked as such; their content is
+ * never guessed.
+ */
 export type Value =
   | { readonly kind: "plain"; readonly value: string | number | boolean | null; readonly at: Position }
   | { readonly kind: "vault"; readonly at: Position }
@@ -22,14 +25,15 @@ const escapes: Readonly<Record<string, string>> = {
 };
 
 /**
- * A value of an INI inventory, which Ansible reads as a literal of Python and takes as text where it is none.
+ * Parses a value in an INI inventory. Ansible reads the value as a Python literal, or as text if it is not a valid
+ * literal.
  * ```
- * 22      "a b"      'x'      True      None      [1, 2]      022 (text)      yes (text)
+ * 22  "a b"  'x'  True  None  [1, 2]  022 (text)  yes (text)
  * ```
  */
 export function iniValue(text: string, at: Position): Value {
   const plain = (value: string | number | boolean | null): Value => ({ kind: "plain", value, at });
-  // ast.literal_eval strips blanks and tabs in front; a comment behind a literal is Python's own.
+  // Python's ast.literal_eval strips leading spaces and tabs, and allows a comment after the literal.
   const literal = text.replace(/^[ \t]+/, "").trimEnd();
   if (literal === "True") return plain(true);
   if (literal === "False") return plain(false);
@@ -38,14 +42,15 @@ export function iniValue(text: string, at: Position): Value {
   if (number !== null) return plain(number);
   const quoted = quotedText(literal);
   if (quoted !== null) return plain(quoted);
-  // Whether what looks like a list, a dictionary or bytes is one decides nothing here: none of them says how to log in. A template is text.
+  // Text that looks like a list, dictionary or bytes is not validated further, because such values cannot be login
+  // settings. A template counts as text.
   const isBracketed = /^(?:\[.*\]|\(.*\)|\{(?!\{).*\})$/s.test(literal);
   if (isBracketed || /^[rRuUbB]{1,2}["']/.test(literal)) return { kind: "structure", at };
   return plain(text);
 }
 
 function numberOf(literal: string): number | null {
-  // A literal may carry Python's own comment: `22 # the port`.
+  // A literal may be followed by a Python comment: `22 # the port`.
   const [before = ""] = literal.split("#", 1);
   const bare = before.trimEnd().replace(/^([+-])\s*/, "$1");
   if (/^[+-]?(?:0(?:_?0)*|[1-9](?:_?\d)*)$/.test(bare)) return Number(bare.replaceAll("_", ""));

@@ -13,7 +13,7 @@ import { stepsOfGroup } from "./too-much";
 import { readYaml, type YamlFile } from "./yaml-reader";
 
 /**
- * Reads a YAML inventory, into what was read before it where there are several.
+ * Parses a YAML inventory and adds it to `inventory`.
  * ```
  * all:
  *   children:
@@ -44,7 +44,7 @@ export function readAnsibleYaml(text: string, file: string, inventory = emptyInv
 
 const deepestGroups = 100;
 
-/** Gives the group's name; null where it is none. */
+/** Reads one group and returns its name, or null if the node is not a valid group. */
 function readGroup(
   inventory: Inventory,
   yaml: YamlFile,
@@ -53,7 +53,7 @@ function readGroup(
   keyNode: unknown,
   depth: number,
 ): string | null {
-  // An alias may lead to the same group again and again, each time below another.
+  // Every visit counts against the budget, because YAML aliases can repeat the same group under many parents.
   const at = yaml.positionOf(keyNode);
   inventory.budget.spend(stepsOfGroup, at);
   const sections = yaml.entries(body);
@@ -84,7 +84,7 @@ function isNothing(yaml: YamlFile, node: unknown): boolean {
   return value.kind === "plain" && value.value === null;
 }
 
-/** `hosts: db01` alone names one host. */
+/** Handles the shorthand `hosts: db01`, which defines a single host. */
 function soleName(
   yaml: YamlFile,
   node: unknown,
@@ -121,7 +121,7 @@ function readHost(
   if (found === null) addProblem(inventory, at, "import/host-pattern-broken", { pattern: written });
   else if (entries === null) addProblem(inventory, at, "import/yaml-host", { host: written });
   else {
-    // Also where the range comes to no host at all.
+    // Charge the budget even if the range expands to no hosts.
     inventory.budget.spend(entries.length, at);
     const variables = new Map<string, Value>(entries.map(({ key, value }) => [key ?? "", yaml.value(value)]));
     addHosts(inventory, group, { ...found, variables, at });

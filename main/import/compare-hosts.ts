@@ -5,8 +5,8 @@ import type { FoundHosts } from "./found";
 export type HostDifference = Pick<ImportPreview, "added" | "changed" | "gone" | "unchangedCount">;
 
 /**
- * What a file would change in the kept hosts. A host that the file no longer names goes only when the file is where it came from, was read
- * whole, and no cluster reaches a node by that name.
+ * Compares the hosts in a file with the saved hosts. A host that is missing from the file is removed only if it was
+ * imported from that file, the file was read completely, and no cluster uses the host.
  */
 export function compareHosts(
   kept: readonly ImportedHost[],
@@ -32,7 +32,7 @@ export function compareHosts(
   return { added, changed, gone, unchangedCount };
 }
 
-/** The hosts there are once a difference is accepted. */
+/** Returns the host list with the difference applied. */
 export function acceptHosts(kept: readonly ImportedHost[], { added, changed, gone }: HostDifference): ImportedHost[] {
   const after = new Map(kept.map((host) => [host.name, host]));
   for (const one of gone) if (one.kept === null) after.delete(one.host.name);

@@ -6,11 +6,11 @@ import { maxHostRows, readTable, type Row } from "./table-hosts";
 import { TooMuch } from "./too-much";
 
 const maxRows = maxHostRows + maxRowsBeforeHeadings + 1;
-/** A space stands for any run of blanks, as in a table that is aligned for reading. */
+/** The space separator matches any run of spaces or tabs, as in a table with aligned columns. */
 const separators = [",", ";", "\t", "|", "，", " "];
 
 /**
- * Reads a table in a text file, quoted as RFC 4180 says. Throws TooMuch if it has too many rows.
+ * Reads hosts from a delimited text file with RFC 4180 quoting. Throws `TooMuch` if the file has too many rows.
  * ```
  * name;address;user;port;jump;groups
  * db01;10.0.0.1;ops;2222;bastion;"db, prod"
@@ -21,7 +21,10 @@ export function readCsvHosts(text: string, file: string, choices: readonly Colum
   return readTable(splitRows(text, file, brokenRows), file, choices, brokenRows);
 }
 
-/** Returns the separator under which one of the first lines has the most known headings, and their number. */
+/**
+ * Returns the separator that yields the most recognized headings in one of the first lines, and the number of those
+ * headings.
+ */
 export function detectSeparator(text: string): { readonly separator: string; readonly headingCount: number } {
   const lines = text.slice(0, 64 << 10).split(/[\r\n]+/, maxRowsBeforeHeadings + 1);
   const candidates = separators.map((separator) => {
@@ -31,7 +34,7 @@ export function detectSeparator(text: string): { readonly separator: string; rea
         .trim()
         .split(separator === " " ? /\s+/ : separator),
     );
-    // Prose is separated by spaces too, so that line must consist of nothing but headings.
+    // Ordinary text also contains spaces, so a space-separated line counts only if every word is a heading.
     const counts = rows.map((cells) =>
       separator === " " && countHeadings(cells) < cells.length ? 0 : countHeadings(cells),
     );
@@ -56,7 +59,7 @@ function quoteProblem(code: string | undefined): string {
 
 function splitRows(written: string, file: string, brokenRows: ImportProblem[]): readonly Row[] {
   let skipped = 0;
-  // Excel may name the separator in a line of its own: `sep=;`
+  // Excel may declare the separator on the first line: `sep=;`
   const declared = /^sep=(.)(?=\r?\n)/i.exec(written);
   const separator = declared?.[1] ?? detectSeparator(written).separator;
   const body = written.slice(declared?.[0].length ?? 0);
@@ -64,13 +67,13 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
   const parsed: unknown = parse(text, {
     to: maxRows + 1,
     delimiter: separator,
-    // A table that several programs wrote to may have all three.
+    // A file edited by several programs may mix all three line endings.
     record_delimiter: ["\r\n", "\n", "\r"],
     info: true,
     relax_column_count: true,
     trim: separator !== "\t" && separator !== " ",
     skip_empty_lines: true,
-    // Spreadsheets leave rows that hold only blanks and separators.
+    // Spreadsheets export empty rows that contain only spaces and separators.
     skip_records_with_empty_values: true,
     skip_records_with_error: true,
     on_skip: (error) => {
@@ -88,7 +91,8 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
     readonly info: { readonly lines: number };
   }[];
   if (records.length > maxRows) throw new TooMuch();
-  // A comment, or the rule under the headings of a Markdown table. Some tools write the headings themselves as a comment.
+  // Matches a comment or the separator row of a Markdown table. Comments that contain headings are kept, because some
+  // tools write the header row as a comment.
   const isDecoration = (cells: readonly string[]): boolean =>
     (/^#(?:\D|$)/.test(cells[0] ?? "") && countHeadings(cells) < 2) || cells.every((cell) => /^[-=+:\s]*$/.test(cell));
   return records

@@ -15,7 +15,7 @@ export function decodeText(bytes: Buffer): Decoded | null {
 
 function detectEncoding(bytes: Buffer): Decoded["encoding"] {
   const start = bytes.toString("hex", 0, 4);
-  // Without a byte order mark, UTF-16 shows in the zero bytes of its ASCII characters.
+  // Without a byte order mark, UTF-16 is recognized by the zero bytes in its ASCII characters.
   if (/^fffe|^(?!00)..00(?!00)..00/.test(start)) return "UTF-16LE";
   if (/^feff|^00(?!00)..00(?!00)../.test(start)) return "UTF-16BE";
   if (isUtf8(bytes)) return "UTF-8";
@@ -23,8 +23,8 @@ function detectEncoding(bytes: Buffer): Decoded["encoding"] {
 }
 
 /**
- * An umlaut followed by a letter is valid GBK too, but only as a rare character. Common Chinese characters have two bytes from 0xA1 up,
- * which Western text hardly ever has.
+ * Distinguishes GBK from Windows-1252. An umlaut followed by a letter is also valid GBK, but only as a rare character.
+ * Common Chinese characters consist of two bytes of 0xA1 or above, which is rare in Western text.
  */
 function looksLikeGbk(bytes: Buffer): boolean {
   let common = 0;

@@ -9,7 +9,7 @@ import { listLines, psshLine } from "./plain-lists";
 const sampleBytes = 64 << 10;
 const sampleLineCount = 200;
 
-/** Decides by the content. The file's name only settles what the content leaves open. */
+/** Detects a host file's format from its content. The file name is used only if the content is ambiguous. */
 export function detectFormat(path: string, text: string): Exclude<ImportFormat, "xlsx"> {
   const extension = extname(path).toLowerCase();
   const sample = text.slice(0, sampleBytes);
@@ -18,7 +18,7 @@ export function detectFormat(path: string, text: string): Exclude<ImportFormat, 
     .map((line) => line.text);
   const [first = ""] = lines;
   const isSheet = [".csv", ".tsv"].includes(extension);
-  // TOML and INI look alike, so Ansible too decides between them by the extension.
+  // TOML and INI look alike, so they are distinguished by extension, as in Ansible.
   if (extension === ".toml") return "ansible-toml";
   if (lines.some((line) => /^\[[^\s\]]+\]$/.test(line))) return isYamlStart(first) ? "ansible-yaml" : "ansible-ini";
   const { separator, headingCount } = detectSeparator(sample);
@@ -34,7 +34,8 @@ export function detectFormat(path: string, text: string): Exclude<ImportFormat, 
   if (isClushGroups(lines)) return "clush-groups";
   if (lines.some((line) => psshLine.test(line))) return "host-list";
   if (lines.some((line) => line.includes(separator)) && lines.some(mixesColumns)) return "csv";
-  // Ansible reads a plain list of names too, and adds the variables from the folders next to it.
+  // A plain list of names is also a valid Ansible inventory. Reading it as one picks up the group_vars and host_vars
+  // next to it.
   return lines.some((line) => /[@,;，；]|\[\d+-\d/.test(line)) ? "host-list" : "ansible-ini";
 }
 
@@ -55,7 +56,10 @@ function isEtcHostsLine(line: string): boolean {
   );
 }
 
-/** A list holds only names or only IP addresses in one line. A row of a table mixes them, or has a port. */
+/**
+ * Returns true if the line looks like a table row, which mixes names, IP addresses or ports. A line in a host list has
+ * only names or only IP addresses.
+ */
 function mixesColumns(line: string): boolean {
   const kinds = splitNodeSets(line).map((word) =>
     /^\d+$/.test(word) ? "number" : isIP(parseAddress(word)?.host ?? "") !== 0,

@@ -1,22 +1,22 @@
 import type { ImportColumn, ImportedHost, ImportProblem } from "../../contract/model/hosts";
 import { sentence, type Fact, type Code } from "../../contract/i18n/message";
 
-/** Where something stands in a file; lines are counted from 1. */
+/** A position in a file. Line numbers start at 1. */
 export interface Position {
   readonly file: string;
   readonly line: number | null;
 }
 
-/** What a file says, before it is compared with what is kept. */
+/** The hosts and problems parsed from a file, before they are compared with the saved hosts. */
 export interface FoundHosts {
   readonly hosts: readonly ImportedHost[];
-  /** Names of hosts that are in the file and could not be understood. */
+  /** The names of hosts whose entries in the file could not be parsed. */
   readonly unreadHosts: readonly string[];
-  /** True where a part of the file could not be read at all, so that nobody knows which hosts it names. */
+  /** True if part of the file could not be read, so the list of hosts may be incomplete. */
   readonly isPartial: boolean;
   readonly unreadable: readonly ImportProblem[];
   readonly notTaken: readonly ImportProblem[];
-  /** Only for a table. */
+  /** Set only if the file is a table. */
   readonly columns?: readonly ImportColumn[];
 }
 
@@ -31,17 +31,17 @@ export function problem(
   return { file, line, what: sentence(code, shown) };
 }
 
-/** A line of a file may be as long as the file. */
+/** Message parameters are truncated to this length, because a single line can be as long as the whole file. */
 const longestFact = 400;
 
-/** A file from which nothing can be taken. */
+/** Returns the result for a file from which no hosts could be read. */
 export function nothingRead(found: ImportProblem): FoundHosts {
   return { hosts: [], unreadHosts: [], isPartial: true, unreadable: [found], notTaken: [] };
 }
 
 const mostNames = 5;
 
-/** The first of them, and how many there are. */
+/** Formats a list of host names. A long list is shortened to the first few names and the total count. */
 export function namesOf(hosts: readonly string[]): string {
   const shown = hosts.slice(0, mostNames).join(", ");
   return hosts.length > mostNames ? `${shown}, … (${hosts.length})` : shown;

@@ -1,6 +1,6 @@
-/** More hosts than this from one line are taken for a slip of the pen. */
+/** A pattern that expands to more hosts than this is treated as a typo. */
 const mostHosts = 10_000;
-/** In one name. */
+/** The maximum number of ranges in one host pattern. */
 const mostRanges = 100;
 const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
@@ -10,9 +10,9 @@ export interface HostPattern {
 }
 
 /**
- * The hosts of one entry, with the port behind them; null where a range is none.
+ * Expands an Ansible host pattern into host names and an optional port. Returns null if a range is invalid.
  * ```
- * db[01:12].example.org    web[a:c]:2222    r[1:2]n[0:9:3]    [2001:db8::5]:22    10.0.0.[1:9]
+ * db[01:12].example.org  web[a:c]:2222  r[1:2]n[0:9:3]  [2001:db8::5]:22  10.0.0.[1:9]
  * ```
  */
 export function hostsOf(written: string): HostPattern | null {
@@ -25,7 +25,7 @@ function splitPort(written: string): { readonly address: string; readonly port: 
   const bracketed = /^\[(.+)\]:(\d+)$/.exec(written);
   const plain = /^((?:[^:[\]]|\[[^\]]*\])*):(\d+)$/.exec(bracketed?.[1] ?? written);
   const found = plain ?? bracketed;
-  // What is no host name or address is taken as it stands, port and all.
+  // Text that is not a valid host name or address is returned unchanged, including any port.
   if (found === null || !isAddress(found[1] ?? "")) return { address: written, port: null };
   return { address: found[1] ?? "", port: Number(found[2]) };
 }
@@ -55,7 +55,7 @@ function expand(pattern: string, ranges = 0): readonly string[] | null {
   return sequence.flatMap((one) => rest.map((more) => `${head}${one}${more}`));
 }
 
-/** `1:10`, `01:10:2`, `a:f`, `:5`; letters run on from small to capital ones. */
+/** Expands a range such as `1:10`, `01:10:2`, `a:f` or `:5`. Letter ranges continue from lower case into upper case. */
 function sequenceOf(range: string): readonly string[] | null {
   const [first = "", last = "", step = "1", ...more] = range.split(":");
   const begin = first === "" ? "0" : first;

@@ -3,12 +3,12 @@
 const maxNames = 10_000;
 const maxSetLength = 1_000;
 
-/** Splits at blanks, commas and semicolons, except inside brackets. */
+/** Splits text at whitespace, commas and semicolons, except inside brackets. */
 export function splitNodeSets(text: string): readonly string[] {
   return text.match(/(?:\[[^[\]]*\]|[^\s,;，；])+/g) ?? [];
 }
 
-/** Returns the names of a set, or null if a range in it is malformed or too long. */
+/** Expands a node set into host names. Returns null if a range is malformed or too large. */
 export function expandNodeSet(set: string): readonly string[] | null {
   if (set.length > maxSetLength) return null;
   const [, head, ranges, tail] = /^([^[]*)\[([\d,/-]+)\](.*)$/.exec(set) ?? [];

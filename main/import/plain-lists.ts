@@ -1,4 +1,4 @@
-// Host lists without columns: pssh and pdsh lists, /etc/hosts, and ClusterShell's groups.
+// Parsers for host lists without columns: pssh and pdsh lists, /etc/hosts, and ClusterShell group files.
 import { isIP } from "node:net";
 import type { ImportedHost, ImportProblem } from "../../contract/model/hosts";
 import { isHostAddress, parseAddress } from "./address";
@@ -13,7 +13,7 @@ export interface Line {
   readonly number: number;
 }
 
-/** Returns the lines that say something, without their comments. */
+/** Returns the non-empty lines, with comments removed. */
 export function listLines(text: string): readonly Line[] {
   return text
     .split(/\r\n|[\r\n]/)
@@ -29,7 +29,9 @@ function readEntry(written: string, at: Position): ReadRow {
   return { at, name: login.host, host: { name: login.host, login, groups: [], source: at.file } };
 }
 
-/** Counts as it goes, because one short line can stand for thousands of hosts. */
+/**
+ * Creates a node set expander that limits the total number of hosts, because one short line can expand to thousands.
+ */
 function createExpander(): (sets: readonly string[], at: Position) => readonly ReadRow[] {
   let count = 0;
   return (sets, at) =>
@@ -41,10 +43,13 @@ function createExpander(): (sets: readonly string[], at: Position) => readonly R
     });
 }
 
-/** pssh's older form, `host:port user`. Without the port, two words are two hosts. */
+/** Matches pssh's older format, `host:port user`. Without the port, the two words are read as two hosts. */
 export const psshLine = /^([^\s@,;]+:\d+)\s+([A-Za-z_][\w-]*)$/;
 
-/** `ops@db01:2222` or `db[01-03],web1`, one or more a line. An entry that is repeated exactly counts once. */
+/**
+ * Reads a list with one or more entries per line, such as `ops@db01:2222` or `db[01-03],web1`. Exact duplicates are
+ * ignored.
+ */
 export function readHostList(text: string, file: string): FoundHosts {
   const expand = createExpander();
   const rows = listLines(text).flatMap((line) => {
@@ -54,7 +59,10 @@ export function readHostList(text: string, file: string): FoundHosts {
   return collectHosts([...new Map(rows.map((row) => [JSON.stringify("host" in row ? row.host : row), row])).values()]);
 }
 
-/** Takes the first name of each line. Loopback, multicast and blocking entries are no hosts; the first line for a name wins, as in the resolver. */
+/**
+ * Reads /etc/hosts, using the first name on each line. Loopback, multicast and blocklist entries are skipped. If a name
+ * is repeated, the first line wins, as in the resolver.
+ */
 export function readEtcHosts(text: string, file: string): FoundHosts {
   const lines = listLines(text);
   if (lines.length > maxHostRows) throw new TooMuch();
@@ -70,7 +78,7 @@ export function readEtcHosts(text: string, file: string): FoundHosts {
   return { hosts: [...hosts.values()], unreadHosts: [], isPartial: unreadable.length > 0, unreadable, notTaken: [] };
 }
 
-/** `db: db[01-03]`, where `@other` stands for the hosts of another group. */
+/** Reads a ClusterShell group file with lines such as `db: db[01-03]`. `@other` includes the hosts of another group. */
 export function readClushGroups(text: string, file: string): FoundHosts {
   const expand = createExpander();
   const unreadable: ImportProblem[] = [];
@@ -83,7 +91,7 @@ export function readClushGroups(text: string, file: string): FoundHosts {
   }
   const hosts = new Map<string, ImportedHost>();
   for (const group of definitions.keys()) {
-    // A set yields what is added to it while it is iterated, and nothing twice, so a cycle of groups ends.
+    // Iterating over a Set visits each added item exactly once, so the loop ends even if groups form a cycle.
     const included = new Set([group]);
     for (const name of included) {
       const { sets = [], at = { file, line: null } } = definitions.get(name) ?? {};

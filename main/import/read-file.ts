@@ -15,7 +15,9 @@ export type Content =
 const maxFileBytes = 16 * 2 ** 20;
 const maxDirectoryFiles = 1_000;
 
-/** Never throws: a file that cannot be read is refused with the reason. */
+/**
+ * Reads a file to import. Never throws: if the file cannot be read, the result is `refused` and contains the reason.
+ */
 export async function readContent(path: string): Promise<Content> {
   const whole = { file: path, line: null };
   const refuse = (found: ImportProblem): Content => ({ kind: "refused", problem: found });
@@ -27,7 +29,7 @@ export async function readContent(path: string): Promise<Content> {
     const { bytes, about } = file;
     const signature = bytes.toString("hex", 0, 4);
     if (signature === "504b0304") return { kind: "workbook", bytes };
-    // The container of .xls files, and of any workbook with a password.
+    // This signature identifies the container format of .xls files and password-protected workbooks.
     if (signature === "d0cf11e0") return refuse(problem(whole, "import/workbook-old"));
     if ((about.mode & 0o111) !== 0 && signature.startsWith("2321")) return refuse(problem(whole, "import/is-program"));
     const decoded = decodeText(bytes);
@@ -49,11 +51,14 @@ export function describeReadError(path: string, error: unknown): ImportProblem {
     : problem(whole, "import/unreadable", { problem: message });
 }
 
-/** What Ansible skips in an inventory directory. Releases before 2.19 skip `.ini` as well. */
+/** Matches the names that Ansible skips in an inventory directory. Releases before 2.19 also skip `.ini` files. */
 const skippedName =
   /^\.|^(?:group_vars|host_vars|vars_plugins)$|(?:~|\.(?:pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry))$/;
 
-/** Lists the inventory files below a directory in the order in which Ansible reads them. Throws TooMuch. */
+/**
+ * Lists the inventory files below a directory in the order in which Ansible reads them. Throws `TooMuch` if there are
+ * too many.
+ */
 export async function listInventoryFiles(
   directory: string,
   files: string[] = [],

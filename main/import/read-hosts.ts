@@ -13,12 +13,12 @@ import { readWorkbookHosts } from "./workbook-hosts";
 
 export interface ReadFile {
   readonly format: ImportFormat;
-  /** Left out for anything but a text file. */
+  /** Set only for text files. */
   readonly encoding?: string;
   readonly found: FoundHosts;
 }
 
-/** The ssh_config in use. */
+/** The ssh_config file that Evenkeel uses for its connections. */
 export interface OwnConfig {
   readonly path: string;
   readonly read: () => Promise<OwnHosts>;
@@ -26,7 +26,7 @@ export interface OwnConfig {
 
 const maxProblems = 500;
 
-/** Reads the hosts that a file names. Never throws for what is in the file, or for a file that cannot be read. */
+/** Reads the hosts listed in a file. Invalid content and read errors are returned as problems, never thrown. */
 export async function readHosts(
   path: string,
   asked: ImportFormat | null,
@@ -44,7 +44,7 @@ export async function readHosts(
       return { format: "xlsx", found: await withinLimits(path, () => readWorkbookHosts(content.bytes, path, columns)) };
     case "text": {
       const { text, encoding } = content;
-      // Some systems export text under the name of a workbook.
+      // Some systems export delimited text with a workbook extension.
       const format = asked === "xlsx" ? "csv" : (asked ?? (columns.length > 0 ? "csv" : detectFormat(path, text)));
       return { format, encoding, found: await withinLimits(path, () => readText(text, path, format, own, columns)) };
     }
@@ -68,7 +68,8 @@ async function readText(
     case "clush-groups":
       return readClushGroups(text, path);
     case "ssh-config":
-      // Another file's aliases would not be known when Evenkeel connects.
+      // Only the active ssh_config can be imported, because aliases from another file would not resolve when Evenkeel
+      // connects.
       return resolve(path) === resolve(own.path)
         ? sshConfigHosts(await own.read(), path)
         : nothingRead(problem({ file: path, line: null }, "import/ssh-config-elsewhere", { own: resolve(own.path) }));
@@ -79,7 +80,7 @@ async function readText(
   }
 }
 
-/** An ansible.cfg stands for the inventories that it names. */
+/** Reads the inventories listed in an ansible.cfg. */
 async function readConfiguredInventories(path: string, own: OwnConfig): Promise<ReadFile> {
   const format = "ansible-ini";
   try {

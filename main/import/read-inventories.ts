@@ -12,7 +12,7 @@ import { describeReadError, listInventoryFiles, readContent } from "./read-file"
 import { readVariableFolders, type FoundFolders } from "./variable-folders";
 import { mostYamlBytes } from "./yaml-reader";
 
-/** Reads one inventory file, with the variables from the folders next to it. */
+/** Reads one inventory file, together with the group_vars and host_vars next to it. */
 export async function readInventoryFile(text: string, path: string, format: ImportFormat): Promise<FoundHosts> {
   const inventory = emptyInventory();
   const refused = addInventory(text, path, format, inventory);
@@ -22,8 +22,8 @@ export async function readInventoryFile(text: string, path: string, format: Impo
 }
 
 /**
- * Reads files and directories into one inventory, each added to those before it, as Ansible does. `source` is what the hosts are stored as
- * coming from.
+ * Merges files and directories, in order, into one inventory, as Ansible does. `source` is saved as the origin of the
+ * hosts.
  */
 export async function readInventories(
   paths: readonly string[],
@@ -43,7 +43,8 @@ export async function readInventories(
       if (content.kind === "refused") refused = content.problem;
       if (content.kind === "text")
         refused = addInventory(content.text, file, detectFormat(file, content.text), inventory);
-      // Ansible goes on without a missing file. One that exists and cannot be read might say anything about the other files' hosts.
+      // Like Ansible, continue if a file is missing. An unreadable file fails the import, because it might set
+      // variables for hosts in the other files.
       if (refused?.what.code === "import/no-file") absent.push(refused);
       else if (refused !== null) return nothingRead(refused);
     }
@@ -56,7 +57,10 @@ function findConfig(path: string): Promise<AnsibleConfig | ImportProblem | null>
   return configFor(path).catch((error: unknown) => describeReadError(path, error));
 }
 
-/** Returns null if the text was read, whatever it says. */
+/**
+ * Parses the text into `inventory`. Returns a problem only if the whole file is rejected; problems in its content are
+ * added to the inventory.
+ */
 function addInventory(text: string, path: string, format: ImportFormat, inventory: Inventory): ImportProblem | null {
   const whole = { file: path, line: null };
   if (format === "ansible-ini") readAnsibleIni(text, path, inventory);
@@ -81,7 +85,7 @@ async function addVariables(
   const isConfigRead = config === null || !("what" in config);
   const standard = isConfigRead ? config?.variables : undefined;
   const found = ansibleHosts(inventory, laterWins(folders.map(({ variables }) => variables)), source, standard);
-  // A file that cannot be read may hold the port or the user of the hosts it speaks for.
+  // Skip a host if an unreadable file might define its port or user.
   const isUnsure = ({ name, groups: own }: ImportedHost): boolean =>
     !isConfigRead || folders.some((folder) => folder.isUnsure(name, own));
   return {

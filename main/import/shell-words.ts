@@ -1,4 +1,4 @@
-/** Splits a line into words as a POSIX shell would, without expanding anything; null where a quotation mark is not closed. */
+/** Splits a line into words as a POSIX shell would, without any expansion. Returns null if a quote is not closed. */
 export function shellWords(line: string, withComments: boolean): readonly string[] | null {
   const words: string[] = [];
   let word: string | null = null;
@@ -14,7 +14,7 @@ export function shellWords(line: string, withComments: boolean): readonly string
       at += 1;
       word = (word ?? "") + (line[at] ?? "");
     } else if (withComments && letter === "#") {
-      // Python's shlex, which Ansible uses, begins a comment in the middle of a word too.
+      // Python's shlex, which Ansible uses, also starts a comment in the middle of a word.
       break;
     } else if (/\s/.test(letter)) {
       if (word !== null) words.push(word);

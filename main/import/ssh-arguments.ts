@@ -1,21 +1,21 @@
 import { shellWords } from "./shell-words";
 
-/** What command-line options for ssh say about a login, and what of them is not taken. */
+/** The login settings parsed from ssh command-line options, and the options that were not imported. */
 export interface SshArguments {
-  /** As for ProxyJump; `%r` in it stands for the user of the host itself. */
+  /** The jump host in ProxyJump syntax. `%r` stands for the target host's user. */
   readonly jump: string | null;
   readonly user: string | null;
   readonly port: string | null;
   readonly identityFiles: readonly string[];
-  /** Keys named for the jump host, which a ProxyJump cannot carry. */
+  /** Identity files given for the jump host, which ProxyJump cannot express. */
   readonly jumpKeys: readonly string[];
-  /** Options that are known and deliberately not kept to, such as a switched-off check of host keys. */
+  /** Recognized options that are deliberately ignored, such as disabling host key checks. */
   readonly notTaken: readonly string[];
-  /** Options that may change where or as whom one logs in, and that are not understood: the login would be a guess. */
+  /** Unrecognized options. They might change the host or user, so the login cannot be determined. */
   readonly unread: readonly string[];
 }
 
-/** Options that change nothing about where, as whom and with what one logs in. */
+/** Options that do not affect the host, user or credentials of a login. */
 const idle = new Set(
   (
     "batchmode compression connectionattempts connecttimeout controlmaster controlpath controlpersist loglevel " +
@@ -23,7 +23,7 @@ const idle = new Set(
     "forwardx11trusted ipqos exitonforwardfailure"
   ).split(" "),
 );
-/** Options against which Evenkeel has rules of its own. */
+/** Options that Evenkeel overrides with its own policy. */
 const overruled = new Set(
   (
     "stricthostkeychecking userknownhostsfile globalknownhostsfile checkhostip forwardagent identitiesonly " +
@@ -42,7 +42,7 @@ const longNames: Readonly<Partial<Record<string, string>>> = {
 };
 
 interface Option {
-  /** In small letters, or the flag where it has no longer name. */
+  /** The option name in lower case, or the flag if it has no long name. */
   readonly name: string;
   readonly value: string;
   readonly shown: string;
@@ -54,7 +54,10 @@ interface CommandLine {
   readonly command: readonly string[];
 }
 
-/** The words behind `ssh`: options may stand before and behind the host, and what is no option behind it is the command. */
+/**
+ * Parses the arguments of `ssh`. Options may come before or after the host. The first non-option after the host starts
+ * the remote command.
+ */
 function commandLine(words: readonly string[]): CommandLine {
   const options: Option[] = [];
   let host: string | null = null;
@@ -84,7 +87,7 @@ function commandLine(words: readonly string[]): CommandLine {
   return { options, host, command: [] };
 }
 
-/** Of two that say the same the first counts, as to ssh. */
+/** Collects ssh options. If an option is repeated, the first value wins, as in ssh. */
 class Reading {
   jump: string | null = null;
   user: string | null = null;
@@ -118,14 +121,17 @@ class Reading {
   }
 }
 
-/** Reads `-J bastion -o StrictHostKeyChecking=no -oUser=ops -i key`; null where a quotation mark is not closed. */
+/**
+ * Parses arguments such as `-J bastion -o StrictHostKeyChecking=no -oUser=ops -i key`. Returns null if a quote is not
+ * closed.
+ */
 export function readSshArguments(text: string): SshArguments | null {
   const words = shellWords(text, false);
   if (words === null) return null;
   const { options, host, command } = commandLine(words);
   const said = new Reading();
   for (const option of options) said.take(option);
-  // Ansible names the host itself.
+  // Ansible supplies the host, so a host or command in the arguments is unsupported.
   said.unread.push(...(host === null ? [] : [host]), ...command);
   return said;
 }
@@ -134,13 +140,15 @@ function unquoted(value: string): string {
   return /^"[^"]*"$/.test(value) ? value.slice(1, -1) : value;
 }
 
-/** `nc -w 1 %h %p` and its like on the jump host carry the connection on as `-W` does. */
+/** Matches `nc -w 1 %h %p` and similar commands, which forward the connection from the jump host as `-W` does. */
 const netcat = /^(?:exec )?(?:\/\S*\/)?(?:nc|ncat|netcat)(?: -[A-Za-z]+(?: ?\d+)?)* %h %p(?: 2>\s?\/dev\/null)?$/;
 
 /**
- * What stands for a ProxyJump, in any order of its words; null for any other command.
+ * Converts a ProxyCommand to the equivalent ProxyJump, whatever the order of its arguments. Returns null if there is no
+ * equivalent.
  * ```
- * ssh -q -o Port=2222 ops@bastion -W %h:%p        ssh -A ops@bastion nc %h %p
+ * ssh -q -o Port=2222 ops@bastion -W %h:%p
+ * ssh -A ops@bastion nc %h %p
  * ```
  */
 function throughJump(command: string): Reading | null {

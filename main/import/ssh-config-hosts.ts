@@ -2,15 +2,18 @@ import type { KnownHost } from "../../contract/model/inventory";
 import type { Sentence } from "../../contract/i18n/message";
 import { namesOf, problem, type FoundHosts } from "./found";
 
-/** What the ssh_config in use says. */
+/** The hosts and errors found in the active ssh_config. */
 export interface OwnHosts {
-  /** Its aliases. */
+  /** The host aliases that the file defines. */
   readonly hosts: readonly KnownHost[];
-  /** What ssh would refuse in it, whomever it speaks of. */
+  /** Errors that would make ssh reject the file for every host. */
   readonly refused: readonly Sentence[];
 }
 
-/** Takes every alias that ssh_config has a login for; of the others it is said what is in the way, once for all that one line keeps out. */
+/**
+ * Imports every ssh_config alias that has a usable login. The other aliases are reported, grouped by the problem that
+ * excludes them.
+ */
 export function sshConfigHosts({ hosts, refused }: OwnHosts, path: string): FoundHosts {
   const usable = hosts.filter((host) => host.problem === undefined);
   const unusable = hosts.filter((host) => host.problem !== undefined);

@@ -1,12 +1,14 @@
-// Decides what the columns of a table mean.
+// Maps the columns of a table to host fields.
 import { isIP } from "node:net";
 import type { ColumnChoice, ColumnMeaning } from "../../contract/model/hosts";
 import { normalizeCell, parseAddress } from "./address";
 
-/** `host`: either the name or the address, whichever no other column holds. */
+/** A `host` column supplies the name or the address, whichever no other column supplies. */
 type Kind = Exclude<ColumnMeaning, "ignore"> | "host";
 
-/** Of two columns with one meaning the higher rank wins, so `SSH Port` beats `Port`. Equal ranks are ambiguous. */
+/**
+ * If two columns have the same meaning, the higher rank wins, so `SSH Port` beats `Port`. Equal ranks are ambiguous.
+ */
 const headings: readonly (readonly [Kind, rank: number, RegExp])[] = [
   ["name", 2, /^(?:name|alias|inventoryhostname|名称|名字|别名)$/],
   ["host", 3, /^(?:hostname|主机名称?)$/],
@@ -41,7 +43,7 @@ const headings: readonly (readonly [Kind, rank: number, RegExp])[] = [
   ["groups", 2, /^(?:(?:host)?groups?|分组|组|组名|主机组)$/],
 ];
 
-/** Ignores case, spaces, punctuation and a remark in parentheses. */
+/** Normalizes a heading by ignoring case, spaces, punctuation and text in parentheses. */
 function simplify(heading: string): string {
   return normalizeCell(heading.slice(0, 100))
     .toLowerCase()
@@ -64,17 +66,20 @@ export function findUnusedChoice(choices: readonly ColumnChoice[], names: readon
   return choices.find((choice) => names.every((name, index) => findChoice([choice], name, index) === undefined));
 }
 
-/** Titles and remarks may take up this many rows above the headings. */
+/** The maximum number of title and comment rows above the header row. */
 export const maxRowsBeforeHeadings = 20;
 
-/** Returns the number of cells that are known headings, or 0 if the row holds an IP address and so is data. */
+/**
+ * Returns the number of cells that are recognized headings. Returns 0 if the row contains an IP address, because it is
+ * then a data row.
+ */
 export function countHeadings(cells: readonly string[], choices: readonly ColumnChoice[] = []): number {
   if (cells.some((cell) => isIP(cell.trim()) !== 0)) return 0;
   const named = choices.filter(({ column }) => !/^\d+$/.test(column));
   return cells.filter((cell, index) => recognize(cell) !== null || findChoice(named, cell, index) !== undefined).length;
 }
 
-/** Returns the index of the row with the most known headings, the first of equals; -1 if there is none. */
+/** Returns the index of the first row with the most recognized headings, or -1 if there is none. */
 export function findHeadingRow(rows: readonly (readonly string[])[], choices: readonly ColumnChoice[] = []): number {
   const firstData = rows.findIndex(
     (cells, at) => at > maxRowsBeforeHeadings || cells.some((cell) => isIP(cell.trim()) !== 0),
@@ -82,7 +87,7 @@ export function findHeadingRow(rows: readonly (readonly string[])[], choices: re
   const counts = rows.slice(0, firstData < 0 ? undefined : firstData).map((cells) => countHeadings(cells, choices));
   const most = Math.max(0, ...counts);
   const at = most === 0 ? -1 : counts.indexOf(most);
-  // In a plain list, a host that is called "server" or "node" does not make the hosts above it a title.
+  // In a plain list of hosts, a host named "server" or "node" must not be mistaken for the header row.
   const isBelowHosts =
     most === 1 && rows.slice(0, at).some((cells) => cells.length === 1 && parseAddress(cells[0] ?? "") !== null);
   return isBelowHosts ? -1 : at;
@@ -90,11 +95,11 @@ export function findHeadingRow(rows: readonly (readonly string[])[], choices: re
 
 export interface Columns {
   readonly meanings: readonly ColumnMeaning[];
-  /** Indexes of columns that claim one meaning; empty if there are none. */
+  /** The indexes of columns that compete for the same meaning. Empty if there is no conflict. */
   readonly rivals: readonly number[];
 }
 
-/** The operator's choices win over every heading. */
+/** Assigns a meaning to each column. The user's choices take precedence over the headings. */
 export function assignColumns(names: readonly string[], choices: readonly ColumnChoice[]): Columns {
   const meanings = names.map((): ColumnMeaning => "ignore");
   const claims = names.flatMap((name, index) => {
@@ -118,20 +123,23 @@ export function assignColumns(names: readonly string[], choices: readonly Column
   const listFreeHosts = (): typeof claims =>
     claims.filter(({ kind, index }) => kind === "host" && meanings[index] === "ignore");
   for (const meaning of ["name", "address"] as const) if (!meanings.includes(meaning)) award(meaning, listFreeHosts());
-  // `Host` next to both a name and an address could be either.
+  // A `Host` column is ambiguous if the table also has a name column and an address column.
   const third = listFreeHosts().find(({ index }) => simplify(names[index] ?? "") === "host");
   if (third !== undefined && choices.length === 0)
     rivals = [third.index, meanings.indexOf("address")].sort((one, other) => one - other);
   return { meanings, rivals };
 }
 
-/** Without headings only two shapes are beyond doubt: one column of hosts, or a name and an IP address. */
+/**
+ * Guesses the columns of a table without headings. Only two layouts are unambiguous: a single column of hosts, or a
+ * name and an IP address.
+ */
 export function guessChoices(rows: readonly (readonly string[])[], width: number): readonly ColumnChoice[] {
   if (width === 1) return [{ column: "1", meaning: "address" }];
   const holdsIps = [0, 1].map((column) => rows.every((cells) => isIP(normalizeCell(cells[column] ?? "")) !== 0));
   if (width !== 2 || holdsIps[0] === holdsIps[1]) return [];
   const names = rows.map((cells) => cells[holdsIps.indexOf(false)] ?? "");
-  // A second column that repeats, or holds numbers, is a user or a port.
+  // If the other column has duplicates or numbers, it holds users or ports, not host names.
   if (new Set(names).size < names.length || !names.every((name) => parseAddress(name) !== null)) return [];
   return holdsIps.map((isAddress, index) => ({ column: String(index + 1), meaning: isAddress ? "address" : "name" }));
 }

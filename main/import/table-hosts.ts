@@ -1,4 +1,4 @@
-// Turns the rows of a table, from a text file or a workbook, into hosts.
+// Converts the rows of a table, from a text file or a workbook, into hosts.
 import { isIP } from "node:net";
 import type {
   ColumnChoice,
@@ -20,7 +20,7 @@ export interface Row {
 export const maxHostRows = 50_000;
 const maxColumns = 200;
 
-/** `brokenRows`: the rows that the caller could not split into cells. */
+/** Reads hosts from table rows. `brokenRows` lists the rows that the caller could not split into cells. */
 export function readTable(
   rows: readonly Row[],
   file: string,
@@ -58,7 +58,8 @@ export function readTable(
   );
   const found = collectHosts(hostRows.map((row) => readRow(row, meanings, headings, file)));
   const unreadable = [...brokenRows, ...found.unreadable];
-  // A name alone is a valid host, but among rows with addresses it is often the title of a section.
+  // A row with only a name is a valid host, but among rows with addresses it is often a section title, so it is
+  // reported.
   const [nameAt, addressAt] = [meanings.indexOf("name"), meanings.indexOf("address")];
   const isNameAlone = ({ cells }: Row): boolean =>
     cells.every((cell, index) => (cell.trim() !== "") === (index === nameAt));
@@ -78,7 +79,7 @@ function splitHeadings(
     rows.map(({ cells }) => cells),
     choices,
   );
-  // Unknown headings still differ from the rows below, which have IP addresses.
+  // A header row with unrecognized headings can still be detected, because only the rows below it contain IP addresses.
   const hasIp = ({ cells }: Row): boolean => cells.some((cell) => isIP(parseAddress(cell)?.host ?? "") !== 0);
   const [first, second] = rows;
   const isUnknownHeading = first && second && countFilled(first) > 1 && !hasIp(first) && rows.slice(1, 10).every(hasIp);
@@ -90,7 +91,7 @@ function splitHeadings(
   return { headings: Array.from({ length: width }, () => ""), body, line: first?.line ?? 1 };
 }
 
-/** Counts up to the last cell that is not empty. */
+/** Returns the number of cells up to and including the last non-empty one. */
 function countFilled({ cells }: Row): number {
   return cells.findLastIndex((cell) => cell.trim() !== "") + 1;
 }
@@ -120,7 +121,7 @@ function readRow(row: Row, meanings: readonly ColumnMeaning[], headings: readonl
     name,
     problem: problem(at, ...why),
   });
-  // With a cell too many or too few, the others may have moved to the wrong column.
+  // If a row has too many or too few cells, its values may have shifted into the wrong columns.
   const expected = headings.length;
   const isShort = row.cells.length <= meanings.findLastIndex((meaning) => meaning !== "ignore");
   if (
@@ -132,7 +133,7 @@ function readRow(row: Row, meanings: readonly ColumnMeaning[], headings: readonl
     return refuse("import/csv-row", { name, found: row.cells.length, expected });
   if (written === "") return refuse("import/row-no-host");
   if (address === null) return refuse("import/address-invalid", { address: hidePassword(written) });
-  // Spreadsheets export whole numbers as 22.0.
+  // Spreadsheets may export integers as 22.0.
   const port = normalizeCell(read("port")).replace(/[.,]0+$/, "") || address.port;
   if (port !== null && !(/^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535))
     return refuse("import/port-invalid", { port });
@@ -159,11 +160,12 @@ export function hidePassword(address: string): string {
   const at = address.lastIndexOf("@");
   const colon = address.indexOf(":", address.startsWith("ssh://") ? 4 : 0);
   if (colon >= 0 && colon < at) return `${address.slice(0, colon)}:…${address.slice(at)}`;
-  // `host:port:user:password`. A mistyped IPv6 address has only hexadecimal digits.
+  // Hide the end of `host:port:user:password`. Text with only hexadecimal digits is a mistyped IPv6 address and is
+  // shown in full.
   return /^[\da-f:.[\]/]*$/i.test(address) ? address : address.replace(/^([^:]*:[^:]*):.*/s, "$1:…");
 }
 
-/** Of two rows with one name neither is taken. */
+/** Collects the hosts from parsed rows. If two rows have the same name, neither is imported. */
 export function collectHosts(rows: readonly ReadRow[]): FoundHosts {
   const hosts = new Map<string, ImportedHost>();
   const unreadHosts = new Set<string>();

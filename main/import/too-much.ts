@@ -1,29 +1,35 @@
 import type { Position } from "./found";
 
-/** A file of a few lines can stand for more hosts, groups and variables than there is memory or patience for. */
+/**
+ * Thrown when an import exceeds its size limits. A file of a few lines can expand to more hosts, groups and variables
+ * than fit in memory or can be processed in reasonable time.
+ */
 export class TooMuch extends Error {
-  /** Null where it is the whole that is too much, and no place in it. */
+  /** `at` is null if the limit applies to the whole file and not to one position. */
   constructor(readonly at: Position | null = null) {
     super("import/too-much");
     this.name = "TooMuch";
   }
 }
 
-/** What reading one file may cost: the steps of looking things up, and what is kept of it in the same measure. */
+/** Limits the cost of importing one file. Lookups and memory use are both measured in steps. */
 export interface Budget {
-  /** Throws TooMuch, with the place that was read, where nothing is left. */
+  /** Deducts steps from the budget. Throws `TooMuch` with the given position if the budget is exhausted. */
   spend(steps: number, at?: Position): void;
 }
 
 const mostSteps = 50_000_000;
-/** So that at most 100,000 mentions of hosts and 50,000 of groups are kept. */
+/** These costs limit an import to 100,000 host entries and 50,000 group entries. */
 export const stepsOfHost = 500;
 export const stepsOfGroup = 1_000;
-/** At most 2,500,000 are kept, of one host or group each: an alias brings all of a mapping's along wherever it stands. */
+/**
+ * Limits an import to 2,500,000 host or group variables. A YAML alias copies all variables of a mapping each time it is
+ * used.
+ */
 export const stepsOfVariable = 20;
-/** At most 500,000 are kept, of which a person is told the first. */
+/** Limits an import to 500,000 problems. Only the first ones are shown to the user. */
 export const stepsOfProblem = 100;
-/** From a group to one that it is in, or holds. */
+/** The cost of following one link between a parent group and a child group. */
 export const stepsOfEdge = 10;
 
 export function createBudget(): Budget {

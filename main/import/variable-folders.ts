@@ -10,22 +10,25 @@ import { problem } from "./found";
 import { stepsOfVariable, TooMuch, type Budget } from "./too-much";
 import { mostYamlBytes, readYaml, type YamlFile } from "./yaml-reader";
 
-/** The file's own name first, then with these ends; the first that is there is taken. */
+/** The extensions tried for a variables file, starting with none. The first file that exists is used. */
 const ends = ["", ".yml", ".yaml", ".json"];
-/** In the directories of groups and hosts together. */
+/** The maximum number of directory entries in group_vars and host_vars combined. */
 const mostNames = 10_000;
 
 export interface FoundFolders {
   readonly variables: FolderVariables;
-  /** Whether something of what holds for a host of these groups could not be read; the groups are without `all` and `ungrouped`. */
+  /**
+   * Returns true if some variables of this host or its groups could not be read. `groups` excludes `all` and
+   * `ungrouped`.
+   */
   readonly isUnsure: (host: string, groups: readonly string[]) => boolean;
-  /** Files that could not be read: nobody knows what they would have said. */
+  /** Files that could not be read, so their variables are unknown. */
   readonly unreadable: readonly ImportProblem[];
-  /** Files that are sealed as a whole. */
+  /** Files that are entirely encrypted with Ansible Vault. */
   readonly sealed: readonly ImportProblem[];
 }
 
-/** Reads `group_vars` and `host_vars` beside an inventory, for these groups and hosts. */
+/** Reads the `group_vars` and `host_vars` next to an inventory, for the given groups and hosts. */
 export async function readVariableFolders(
   directory: string,
   groups: readonly string[],
@@ -54,7 +57,7 @@ export async function readVariableFolders(
 
 interface Folder {
   readonly found: ReadonlyMap<string, Variables>;
-  /** Those of its names of which a file could not be read. */
+  /** The groups or hosts that have an unreadable variables file. */
   readonly unsure: ReadonlySet<string>;
 }
 
@@ -67,16 +70,18 @@ interface Reader {
 function createReader(budget: Budget): Reader {
   const unreadable: ImportProblem[] = [];
   const sealed: ImportProblem[] = [];
-  /** Of all files together, so that many of them take no longer than one. */
+  /** The limits apply to all files combined, so that many small files take no longer than one large file. */
   let leftBytes = mostYamlBytes;
   let leftNames = mostNames;
 
-  /** A file, or the files of a directory in the order of their names, hidden ones and backups left out. */
+  /**
+   * Returns the path if it is a file, or the files of a directory sorted by name. Hidden files and backups are skipped.
+   */
   async function filesOf(path: string): Promise<readonly string[]> {
     if (!(await isDirectory(path))) return [path];
     const files: string[] = [];
     const names = [...(await inTurn(join(path, "."), () => readdir(path)))].sort();
-    // Links to one another can make more of a few directories than there is time for.
+    // Count the entries, because symbolic links between a few directories can make the traversal arbitrarily long.
     leftNames -= 1 + names.length;
     if (leftNames < 0) throw new TooMuch({ file: path, line: null });
     for (const name of names) {
@@ -88,7 +93,9 @@ function createReader(budget: Budget): Reader {
     return files;
   }
 
-  /** What cannot be read is told, and everything else is read all the same. */
+  /**
+   * Runs a read. If it fails, records a problem and returns `otherwise`, so that the remaining files are still read.
+   */
   async function orUnreadable<T>(file: string, work: () => Promise<T>, otherwise: T): Promise<T> {
     try {
       return await work();
@@ -109,7 +116,7 @@ function createReader(budget: Budget): Reader {
       return new Map();
     }
     leftBytes -= found.bytes.length;
-    // Bytes that are no text would be read as other characters, and a name with them as another name.
+    // Reject invalid UTF-8, because replacing the bad bytes would silently change names.
     const text = textIn(found.bytes);
     if (text === null) {
       unreadable.push(problem(whole, "import/not-text"));
@@ -141,7 +148,7 @@ function createReader(budget: Budget): Reader {
       if (unreadable.length > countBefore) return { found, unsure: new Set(names) };
       for (const name of names) {
         const end = ends.find((one) => present.has(`${name}${one}`));
-        // A name with a slash is a chroot of Ansible's and has no folder.
+        // In Ansible, a name with a slash is a chroot path and has no variables folder.
         if (end === undefined || name.includes("/")) continue;
         const joined = new Map<string, Value>();
         const knownCount = unreadable.length;
@@ -161,7 +168,10 @@ function isDirectory(path: string): Promise<boolean> {
   return inTurn(path, async () => (await stat(path)).isDirectory());
 }
 
-/** Ansible passes over a file whose one value is false to Python, such as `---` with comments alone, `null` or `[]`. */
+/**
+ * Returns true if the file's only value is falsy in Python, such as `null`, `[]` or `---` followed only by comments.
+ * Ansible skips such files.
+ */
 function holdsNothing(yaml: YamlFile): boolean {
   const root = yaml.value(yaml.root);
   if (root.kind === "plain")
@@ -179,12 +189,12 @@ async function namesIn(path: string): Promise<readonly string[]> {
   }
 }
 
-/** Null where the bytes are none of UTF-8. */
+/** Decodes UTF-8. Returns null if the bytes are not valid UTF-8. */
 function textIn(bytes: Buffer): string | null {
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   } catch {
-    // The one thing a fatal decoder throws for.
+    // A fatal decoder throws only for invalid input.
     return null;
   }
 }

@@ -12,7 +12,10 @@ interface Sheet {
   readonly rows: readonly Row[];
 }
 
-/** Reads the first sheet of an .xlsx workbook that has known headings, and names the other such sheets. Throws TooMuch. */
+/**
+ * Reads the first sheet with recognized headings in an .xlsx workbook, and reports other such sheets as skipped. Throws
+ * `TooMuch` if the workbook is too large.
+ */
 export async function readWorkbookHosts(
   bytes: Buffer,
   file: string,
@@ -48,7 +51,8 @@ async function readSheets(bytes: Buffer): Promise<readonly Sheet[]> {
     import("fflate"),
     import("read-excel-file/node"),
   ]);
-  // The workbook library unpacks without a limit, so it gets an archive that was unpacked within one.
+  // The workbook library has no limit on unpacked size, so the archive is first unpacked here with a limit and then
+  // repacked.
   let unpackedBytes = 0;
   const parts = unzipSync(bytes, {
     filter: ({ name, originalSize }) => {

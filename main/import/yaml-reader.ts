@@ -14,23 +14,26 @@ import type { Value } from "./ansible-value";
 import { problem, type Position } from "./found";
 import type { Budget } from "./too-much";
 
-/** A YAML file of Ansible's: where things stand in it, and its values without opening anything sealed. */
+/** A parsed Ansible YAML file, with the position and value of each node. Vault-encrypted values are not decrypted. */
 export interface YamlFile {
   readonly root: Node | null;
   readonly positionOf: (node: unknown) => Position;
-  /** The entries of a mapping, `<<` joined in, the last of equal keys winning; null for anything else. */
+  /**
+   * Returns the entries of a mapping, with `<<` merges applied. The last duplicate key wins. Returns null if the node
+   * is not a mapping.
+   */
   readonly entries: (node: unknown) => readonly Entry[] | null;
   readonly value: (node: unknown) => Value;
 }
 
 export interface Entry {
-  /** Null where the key is no text. */
+  /** Null if the key is not a string. */
   readonly key: string | null;
   readonly keyNode: unknown;
   readonly value: unknown;
 }
 
-/** More is not read: reading YAML takes seconds a megabyte while everything else waits. */
+/** The size limit for YAML files. Parsing takes seconds per megabyte and blocks the event loop. */
 export const mostYamlBytes = 4 * 2 ** 20;
 
 const unclear = "import/yaml.unclear";
@@ -60,7 +63,10 @@ const yamlProblems: Readonly<Record<ErrorCode, string>> = {
   UNEXPECTED_TOKEN: "import/yaml.unexpected",
 };
 
-/** Reads as YAML 1.1, as Ansible does: `yes` is true and `022` is 18. What its aliases multiply is spent from the budget. */
+/**
+ * Parses the text as YAML 1.1, as Ansible does: `yes` is true and `022` is 18. Alias expansion counts against the
+ * budget.
+ */
 export function readYaml(text: string, file: string, budget: Budget): YamlFile | ImportProblem {
   const lines = new LineCounter();
   const sealed = ["!vault", "!vault-encrypted"].map((tag) => ({ tag, resolve: () => sealedMark }));
@@ -93,15 +99,18 @@ export function readYaml(text: string, file: string, budget: Budget): YamlFile |
 const sealedMark = Symbol("sealed by ansible-vault");
 
 interface Nodes {
-  /** What each alias stands for. */
+  /** Maps each alias to the node that it refers to. */
   readonly targets: ReadonlyMap<unknown, Node>;
-  /** Of mappings that were read: an alias may lead to one a thousand times. */
+  /** Caches the entries of each mapping, because aliases may refer to the same mapping thousands of times. */
   readonly known: Map<unknown, readonly Entry[] | null>;
   readonly positionOf: (node: unknown) => Position;
   readonly budget: Budget;
 }
 
-/** An alias means the last node before it that has its anchor. Found in one pass: the library looks for each through the whole document. */
+/**
+ * Maps each alias to the last preceding node with its anchor. Uses a single pass, because the library searches the
+ * whole document for every alias.
+ */
 function targetsOf(document: Document): ReadonlyMap<unknown, Node> {
   const anchors = new Map<string, Node>();
   const targets = new Map<unknown, Node>();
@@ -125,7 +134,7 @@ function entriesOf(nodes: Nodes, written: unknown): readonly Entry[] | null {
   if (!isMap(node)) return null;
   const known = nodes.known.get(node);
   if (known !== undefined) return known;
-  // Whoever joins itself by `<<` finds nothing there.
+  // Cache null first, so that a mapping that merges itself with `<<` does not recurse forever.
   nodes.known.set(node, null);
   const found = new Map<unknown, Entry>();
   const pairs = node.items;
@@ -152,7 +161,7 @@ function mergedIn(nodes: Nodes, value: unknown): readonly Entry[] {
 
 function keyOf(key: unknown): string | null {
   if (!isScalar(key)) return null;
-  // The merge key of YAML 1.1 is a symbol in this library once its tag is resolved.
+  // The library represents the YAML 1.1 merge key as a symbol once its tag is resolved.
   if (typeof key.value === "symbol") return key.source ?? "<<";
   return typeof key.value === "string" ? key.value : null;
 }

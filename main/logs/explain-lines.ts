@@ -6,17 +6,17 @@ export interface LogOrigin {
   readonly member: string;
   readonly node: string;
   readonly kind: LogSource["kind"];
-  /** How far the node's clock is ahead of the desktop's; null where it is not known, and then nothing is corrected. */
+  /** How far the host's clock is ahead of this computer's. If null (unknown), timestamps are not corrected. */
   readonly clockOffsetMs: number | null;
-  /** Of the node; a journal needs none. */
+  /** The host's time zone. Not needed for the systemd journal. */
   readonly zone: HostZone;
-  /** The time of the line before the first, where it was read earlier. */
+  /** The timestamp of the preceding line, if an earlier read returned one. */
   readonly lastAt?: number | null;
 }
 
 /**
- * Pure. The lines of one log, oldest first, with what is known of them. A line that tells no time belongs to the one before it, as
- * the parts of a stack trace do.
+ * Parses log text into lines, oldest first, each with its timestamp and an explanation if it matches a known pattern. A
+ * line without a timestamp, such as part of a stack trace, inherits that of the previous line.
  */
 export function explainLines(
   text: string,
@@ -48,14 +48,16 @@ export function explainLines(
     });
 }
 
-/** Pure. All lines on one time line; those of one log keep their order. */
+/**
+ * Merges several logs by timestamp and returns the last `mostLines` lines. Lines from the same log keep their order.
+ */
 export function mergeLines(logs: readonly (readonly LogLine[])[], mostLines: number): readonly LogLine[] {
   const all = logs.flat();
-  // The sort is stable, and a log whose lines tell no time at all stays together at the beginning.
+  // The sort is stable, so a log without any timestamps stays together at the beginning.
   return [...all].sort((one, other) => (one.at ?? 0) - (other.at ?? 0)).slice(-mostLines);
 }
 
-// `journalctl -o short-unix`: 1795517995.773221 e1 etcd[98]: the message
+// Matches the prefix written by `journalctl -o short-unix`: 1795517995.773221 e1 etcd[98]: the message
 const journalTime = /^(\d{9,11})\.(\d{3})\d* \S+ /;
 
 function timeOfJournal(line: string): number | null {

@@ -4,9 +4,10 @@ import type { Command } from "../ssh/access";
 const hourMs = 3_600_000;
 
 /**
- * Asks for the host's own offset from UTC, now and in the past, since a line of the winter has another than one of the summer: hour by hour
- * for the week before and two days to come, before that day by day. Only GNU's `date -f` tells that; any other tells the offset of now alone.
- * `TZ` is left out, because commands run in UTC. A service that was started with another zone than its host's is not known by this.
+ * Builds the command that reads a host's UTC offset over time, because daylight saving changes it: hourly from a week
+ * ago to two days ahead, and daily before that. This needs GNU `date -f`; other versions report only the current
+ * offset. `TZ` is unset because Evenkeel runs commands in UTC. A service started with a different time zone from its
+ * host is not detected.
  */
 export function zoneAsk(nowMs: number): Command {
   const ofDays = Array.from({ length: 400 }, (_, at) => (at - 407) * 24);
@@ -17,7 +18,7 @@ export function zoneAsk(nowMs: number): Command {
 }
 
 /**
- * Pure. The newest period first; of these lines two:
+ * Parses the time zone command's output into periods, newest first. These lines yield two periods:
  * ```
  * 1792890000 -0400 EDT
  * 1793512800 -0500 EST
@@ -35,7 +36,10 @@ export function readZone(stdout: string): HostZone {
   return periods;
 }
 
-/** Pure. The moment that a line's own words mean on a host; null where its zone has a name that the host's clock does not use. */
+/**
+ * Converts a log timestamp to Unix milliseconds using the host's time zone. Returns null if the timestamp is invalid or
+ * names a zone that the host does not use.
+ */
 export function momentOf(written: string, zone: HostZone): number | null {
   const [, wall = "", told = ""] = /^(\d{4}-\d\d-\d\dT[\d:.]+) ?(.*)$/.exec(written) ?? [];
   const wallMs = Date.parse(`${wall}Z`);

@@ -1,40 +1,46 @@
 import type { LogSource } from "../engine/engine";
 import type { Command } from "../ssh/access";
 
-/** What a source answers: lines, and from where to go on. */
+/** The text read from a log source, and the position at which the next read continues. */
 export interface LogAnswer {
   readonly text: string;
-  /** Null where the answer does not tell. */
+  /** Null if the output contains no position. */
   readonly position: string | null;
-  /** As much as is read at once: there may be more between the position asked from and these. */
+  /** True if the read reached its size limit, so lines may be missing between the requested position and this text. */
   readonly isFull: boolean;
 }
 
 export interface LogAsk<T = LogAnswer> {
   readonly command: Command;
   readonly isRoot: boolean;
-  /** Pure. */
+  /** Parses the command's output. Has no side effects. */
   readonly read: (stdout: string, stderr?: string) => T;
 }
 
-/** Bytes looked at, from the end, where more was written than this. */
+/** The maximum number of bytes read from the end of a log. */
 const mostBytes = 1 << 20;
 
-/** Makes `file` of a path, or of what a list names after the word `$6`. */
+/**
+ * Shell snippet that sets `file` to the path `$1` or, if `$6` is set, to the path that follows the keyword `$6` in the
+ * list file `$1`.
+ */
 const naming = `file=$1
 if [ -n "$6" ]; then
   name=$(sed -n "s/^$6 //p" "$1" | head -n 1) && [ -n "$name" ] || exit
   case $name in /*) file=$name ;; *) file=\${1%/*}/$name ;; esac
 fi`;
 
-/** What a list names must be of the list's owner: root reads it, and would read anything for whoever writes the list. */
+/**
+ * Shell snippet that opens the log. A log named in a list file must have the same owner as the list; otherwise anyone
+ * who can write the list could make root read any file.
+ */
 const opening = `[ -f "$file" ] || { echo "$file: no such file" >&2; exit 1; }
 exec 3<"$file" || exit
 [ -z "$6" ] || [ "$(stat -L -c %u /proc/self/fd/3)" = "$(stat -c %u -- "$1")" ] || { echo "$file: not its owner's" >&2; exit 1; }`;
 
 /**
- * Gives the file's number and size, where it began to read, and the lines: the last ones, or what came after a place in the file with that
- * number. One that was left for another meanwhile, as logrotate does, is read to its end first. Every process it starts ends by itself.
+ * Prints the file's inode, size and start offset, followed by the last lines or the lines after a given offset. If the
+ * file has been rotated, the rest of the old file is read first. Every process that the script starts exits on its own.
  */
 const script = `${naming}
 ${opening}
@@ -53,8 +59,9 @@ echo "$at:$from"
 } | tail -n "$5"`;
 
 /**
- * Pure. The ways to ask for the end of a log, or for what came after `position`. As the login first; logs are often for root and the engine's
- * own account alone. Who may run nothing but `tail` as root reads the end, and cannot follow.
+ * Returns the queries to try, in order, for the end of a log or the lines after `position`. The login user is tried
+ * first, then root, because logs are often readable only by root and the service account. If sudo allows only `tail`,
+ * the end of the log can be read but not followed.
  */
 export function asksFor(source: LogSource, lineCount: number, position: string | null): readonly LogAsk[] {
   const count = String(lineCount);
@@ -93,18 +100,21 @@ function journalAsk({ unit, uid }: Journal, lineCount: number, which: readonly s
   return { command: { argv }, isRoot: false, read: readJournal(lineCount) };
 }
 
-/** The position is the time of the last line, as the runtime writes it. */
+/**
+ * Builds the query for a container's log. The position is the timestamp of the last line, as printed by the container
+ * runtime.
+ */
 function containerAsk(
   { command, name }: ContainerLog,
   lineCount: number,
   position: string | null,
   range: readonly string[] = [],
 ): LogAsk {
-  // The position comes back from the window, and must not become an option.
+  // Validate the position, because it comes from the renderer and must not be interpreted as an option.
   const after = position !== null && /^\d[\d:.TZ+-]+$/.test(position) ? position : null;
   const which = range.length > 0 ? range : ["--tail", String(lineCount), ...(after === null ? [] : ["--since", after])];
   const read = (stdout: string, stderr = ""): LogAnswer => {
-    // The runtime prints the server's stdout and stderr on its own two streams, and repeats the line at `--since`.
+    // The runtime keeps the container's stdout and stderr separate, and repeats the line at the `--since` timestamp.
     const lines = `${stdout}\n${stderr}`
       .split("\n")
       .map((line) => ({ time: line.split(" ", 1)[0] ?? "", text: line.slice(line.indexOf(" ") + 1) }))
@@ -124,7 +134,10 @@ function containerAsk(
 
 const aroundSeconds = 120;
 
-/** Pure. With both ends, because versions differ in whether they count lines from the first or from the last. */
+/**
+ * Builds the query for the journal or container lines around a point in time. Both bounds are given, because versions
+ * differ in whether they count lines from the start or the end.
+ */
 export function journalAround(source: Journal | ContainerLog, lineCount: number, hostMs: number): LogAsk {
   const at = Math.floor(hostMs / 1_000);
   if (source.kind === "container")
@@ -138,8 +151,8 @@ export function journalAround(source: Journal | ContainerLog, lineCount: number,
 }
 
 /**
- * Gives the size and a part of the file that was being written at the second `$2`: of those that were rotated to a name that ends in a number
- * or a date, the first that was left after it. What is compressed is not read.
+ * Prints the size and a byte range of the log file that was current at Unix time `$2`. Among rotated files whose names
+ * end in a number or date, that is the oldest one modified after that time. Compressed files are not read.
  */
 const sliceScript = `${naming}
 old=$(find "\${file%/*}" -maxdepth 1 -type f -name "\${file##*/}[.-]*[0-9]" ! -name '*.bz2' ! -name '*.lz4' \\
@@ -150,13 +163,13 @@ ${opening}
 stat -L -c %s /proc/self/fd/3 || exit
 tail -c "+$(($3 + 1))" <&3 | head -c "$4"`;
 
-/** Whole lines of a part of a file. */
+/** The complete lines within a byte range of a log file. */
 export interface Slice {
   readonly sizeBytes: number;
   readonly text: string;
 }
 
-/** Pure. */
+/** Builds the query for a byte range of the log file that was current at `hostMs`. */
 export function sliceOf(source: File, hostMs: number, from: number, bytes: number): LogAsk<Slice> {
   const [path, word] = namedBy(source);
   const numbers = [Math.floor(hostMs / 1_000), from, bytes].map(String);
@@ -167,20 +180,23 @@ export function sliceOf(source: File, hostMs: number, from: number, bytes: numbe
   return { command: { argv: ["/bin/sh", "-c", sliceScript, "sh", path, ...numbers, "", word] }, isRoot: false, read };
 }
 
-// `-- cursor: s=0639…;i=4fc32;b=…;m=…;t=…;x=…` ends what journalctl gives where there was anything to give.
+// journalctl ends non-empty output with a line such as `-- cursor: s=0639…;i=4fc32;b=…;m=…;t=…;x=…`.
 const cursorLine = /(?:^|\n)-- cursor: (\S+)\n?$/;
 
 function readJournal(lineCount: number): LogAsk["read"] {
   return (stdout) => {
     const found = cursorLine.exec(stdout);
     const text = found === null ? stdout : stdout.slice(0, found.index + 1);
-    // It counts messages, which may have several lines.
+    // journalctl's limit counts messages, and a message may span several lines.
     const isFull = (text.match(/^\d+\.\d+ /gm)?.length ?? 0) >= lineCount;
     return { text, position: found?.[1] ?? null, isFull };
   };
 }
 
-/** A line that is still being written is left for the next time, and one whose beginning was not read is left out. */
+/**
+ * Creates the parser for the tail script's output. An unfinished last line is left for the next read, and a truncated
+ * first line is dropped.
+ */
 function readFile(offset: number, lineCount: number): LogAsk["read"] {
   return (stdout) => {
     const [, inode, size, from] = /^(\d+):(\d+):(\d+)\n/.exec(stdout) ?? [];
@@ -189,7 +205,7 @@ function readFile(offset: number, lineCount: number): LogAsk["read"] {
     const whole = body.slice(0, body.lastIndexOf("\n") + 1);
     const position = `${inode}:${Number(size) - Buffer.byteLength(body.slice(whole.length))}`;
     const isCut = Number(from) !== 0 && Number(from) !== offset;
-    // With the one that is still being written.
+    // The count includes the unfinished last line.
     const given = body.match(/\n|[^\n]$/g)?.length ?? 0;
     const isFull = isCut || given >= lineCount;
     return { text: isCut ? whole.slice(whole.indexOf("\n") + 1) : whole, position, isFull };

@@ -3,20 +3,20 @@ import type { LogSource } from "../engine/engine";
 import { journalAround, sliceOf, type LogAsk, type Slice } from "./log-asks";
 
 export interface EarlierParts {
-  /** Null where it gave no answer. */
+  /** Runs a log query. Resolves to null if the query fails. */
   readonly answerOf: <T>(ask: LogAsk<T>) => Promise<T | null>;
   readonly linesOf: (text: string) => readonly LogLine[];
   readonly lineCount: number;
-  /** How far the node's clock is ahead of the desktop's. */
+  /** How far the host's clock is ahead of this computer's. */
   readonly clockOffsetMs: number;
 }
 
-/** Enough to hold a line with a time, also after a stack trace. */
+/** Large enough to contain a timestamped line, even after a stack trace. */
 const sampleBytes = 32 << 10;
-/** What is read on each side of the place that was found. */
+/** The number of bytes read on each side of the offset that the search finds. */
 const aroundBytes = 128 << 10;
 
-/** The lines around a moment that the end of a log does not reach back to; none where they cannot be had. */
+/** Reads the lines around a time that is older than the log's tail. Returns an empty list if they cannot be read. */
 export async function readEarlier(parts: EarlierParts, source: LogSource, atMs: number): Promise<readonly LogLine[]> {
   const hostMs = atMs + parts.clockOffsetMs;
   const text =
@@ -29,7 +29,10 @@ export async function readEarlier(parts: EarlierParts, source: LogSource, atMs: 
   return lines.slice(from, from + parts.lineCount);
 }
 
-/** Finds the place by halving, since only the engine knows how a line tells its time: a gigabyte takes sixteen short reads. */
+/**
+ * Finds the offset of a timestamp by binary search from this computer, because only the engine's parser understands the
+ * timestamp format. A 1 GB file takes 16 short reads.
+ */
 async function halved(
   { linesOf }: EarlierParts,
   atMs: number,

@@ -13,20 +13,20 @@ import { readEarlier } from "./read-earlier";
 export interface ReadLogsParts {
   readonly access: Access;
   readonly siteOf: (engine: { readonly settings: SettingFields }, member: Member) => Site<SettingFields>;
-  /** How far a node's clock is ahead of the desktop's, or null where it was not read. */
+  /** Returns how far a host's clock is ahead of this computer's, or null if unknown. */
   readonly clockOffsetMs: (node: string) => number | null;
   readonly nowMs: () => number;
 }
 
 const deadlineMs = 20_000;
-/** Of a log that is followed: a host that hangs must not keep the lines of the others back for long. */
+/** A shorter timeout for following logs, so that one hung host does not delay the other hosts' lines for long. */
 const followDeadlineMs = 5_000;
 const mostBytes = 8 << 20;
 
 interface Reading extends ReadLogsParts {
-  /** Asked of a host once, however many members it has. */
+  /** Returns a host's time zone. Each host is queried once, however many members it runs. */
   readonly zoneOf: (node: string) => Promise<HostZone>;
-  /** Of each member. */
+  /** The number of lines to read per member. */
   readonly lineCount: number;
   readonly deadlineMs: number;
 }
@@ -35,11 +35,14 @@ type Source = Logs["sources"][number];
 interface Read {
   readonly source: Source;
   readonly lines: readonly LogLine[];
-  /** There may be more before these lines. */
+  /** True if the read reached its limit, so there may be more lines before these. */
   readonly isFull: boolean;
 }
 
-/** Reads the end of every member's log, or what came after, because a person asks; it starts processes on the nodes and is never part of a cycle. */
+/**
+ * Reads the tail of every member's log, or the lines after the given cursors. This starts processes on the hosts, so it
+ * runs only at the user's request and never during polling.
+ */
 export async function readLogs(
   asking: ReadLogsParts,
   engine: AnyEngine,
@@ -49,7 +52,7 @@ export async function readLogs(
   const parts: Reading = {
     ...asking,
     zoneOf: zonesBy(asking),
-    // Who follows must not lose a line because there are many members.
+    // When following, each member gets the full limit, so that no lines are lost in a large cluster.
     lineCount: after === undefined ? Math.ceil(mostLines / Math.max(1, members.length)) : mostLines,
     deadlineMs: after === undefined ? deadlineMs : followDeadlineMs,
   };
@@ -86,7 +89,7 @@ function zonesBy({ access, nowMs }: ReadLogsParts): Reading["zoneOf"] {
     return readZone(answer.stdout);
   };
   return (node) => {
-    // Where it cannot be asked, lines without a zone tell no time, which is said where they are shown.
+    // If the time zone cannot be read, lines without an explicit zone have no timestamp, and the log view says so.
     const zone = zones.get(node) ?? read(node).catch(() => []);
     zones.set(node, zone);
     return zone;
@@ -95,7 +98,7 @@ function zonesBy({ access, nowMs }: ReadLogsParts): Reading["zoneOf"] {
 
 type Logged = EngineLogs<SettingFields> | null;
 
-/** Where a log is read from, and what is known of it. */
+/** The log source to read and the state left by the previous read. */
 type From = Omit<LogCursor, "member" | "isRoot" | "readAt">;
 
 async function readEnd(parts: Reading, logs: Logged, site: Site<SettingFields>): Promise<Read> {
@@ -112,14 +115,16 @@ async function readEnd(parts: Reading, logs: Logged, site: Site<SettingFields>):
       const read = await attempt(parts, logs, site, source, ask, from);
       if (read.lines.length > 0) return read;
       if (read.source.reason === null) empty ??= read;
-      // Without an answer another command would only hang beside this one.
+      // If the host did not respond, stop here, because another command would also hang.
       else if (read.source.cursor !== null) return empty ?? read;
       else last = read;
     }
   return empty ?? last;
 }
 
-/** With the lines around a moment that the end does not reach back to, from the same place and as the same account. */
+/**
+ * Adds the lines around `atMs` if that time is older than the tail. Uses the same log source and account as the tail.
+ */
 async function withEarlier(
   parts: Reading,
   logs: Logged,
@@ -156,13 +161,14 @@ async function withEarlier(
   return { ...end, lines: [...earlier, ...(isJoined ? end.lines : afterGap(end.lines))] };
 }
 
-/** sudo leaves a line in the host's own log each time. */
+/** The minimum interval between reads through sudo, because each one adds a line to the host's system log. */
 const rootEveryMs = 15_000;
 const anewEveryMs = 30_000;
 
 /**
- * What came after the cursor, from the same place and as the same account. A log that cannot be read now is asked again from there, but for
- * one that hangs: its commands do not end, and each takes a session that a recovery may need. Null where it is not asked this time.
+ * Reads the lines after the cursor, using the same source and account. A failed read is retried from the same position
+ * unless it hung, because each hung command occupies an SSH session that a recovery may need. Returns null if the log
+ * is skipped this time.
  */
 async function readOn(
   parts: Reading,
@@ -183,7 +189,8 @@ async function readOn(
     return ask === undefined ? null : attempt(parts, logs, site, source, ask, cursor);
   };
   const next = await read(cursor.position);
-  // journalctl gives the first messages after a cursor: who follows a busy journal by them falls ever further behind.
+  // journalctl returns the oldest messages after a cursor, so following a busy journal would fall further and further
+  // behind. Skip to the end instead.
   return source.kind === "journal" && next?.isFull === true ? read(null) : next;
 }
 
@@ -227,12 +234,14 @@ async function attempt(
   };
 }
 
-/** A container's lines are converted to the journal's format, because the runtime stamps them as the journal does. */
+/**
+ * Container log lines are converted to the journal's format, because the runtime timestamps them as the journal does.
+ */
 function findLineFormat({ kind }: LogSource): Exclude<LogSource["kind"], "container"> {
   return kind === "container" ? "journal" : kind;
 }
 
-/** With a line of our own that says so, because some may be missing before these. */
+/** Prepends a marker line stating that lines may be missing here. */
 function afterGap(lines: readonly LogLine[]): readonly LogLine[] {
   const [first] = lines;
   if (first === undefined) return lines;
@@ -240,13 +249,13 @@ function afterGap(lines: readonly LogLine[]): readonly LogLine[] {
 }
 
 interface Failure {
-  /** `refused` is an answer; what hangs may still run on the node. */
+  /** `refused` means that the host responded with an error. A command that `hangs` may still be running on the host. */
   readonly failure: "refused" | "hangs" | "unreachable";
-  /** `failure` is the host's own word, or a code that the other facts fill. */
+  /** Message parameters. `failure` is the host's error text, or a message code that uses the other parameters. */
   readonly why: Sentence["facts"];
 }
 
-/** Of a log that is followed nothing new is an answer. */
+/** Runs a log query. Empty output counts as success if the log is being followed. */
 async function answerOf<T>(
   access: NodeAccess,
   ask: LogAsk<T>,

@@ -15,18 +15,21 @@ import type { Purpose, TakeReadings } from "../probe/run-probes";
 import type { Access, LinkState } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";
 
-/** What one round of asking gave: the readings as the engine reads them, and every raw answer. */
+/** The result of one poll: the parsed readings and every raw response. */
 export interface Gathered<F extends SettingFields, P extends Probes> {
   readonly members: readonly MemberReadings<F, P>[];
   readonly taken: ReadonlyMap<EvidenceId, Taken>;
 }
 
-/** Asks every member of a cluster at once; a member that is slow or silent costs its own deadline and nobody else's. */
+/**
+ * Probes all members of a cluster concurrently. Each member has its own deadline, so a slow one does not make the
+ * others time out.
+ */
 export async function gather<F extends SettingFields, P extends Probes>(
   parts: { readonly access: Access; readonly take: TakeReadings },
   engine: Pick<Engine<F, P, unknown>, "settings" | "probes">,
   members: readonly Member[],
-  /** What is compared with. A recovery's look takes nothing over from it: everything is asked anew. */
+  /** The previous poll, for comparison. Polls for a recovery reuse none of its cached readings. */
   previous: Gathered<F, P> | null,
   purpose: Purpose = "cycle",
 ): Promise<Gathered<F, P>> {
@@ -40,7 +43,7 @@ export async function gather<F extends SettingFields, P extends Probes>(
     const shown = certificateProbes(probes);
     const answers = await parts.take(access, member.member, { ...probes, ...shown }, kept, purpose);
     for (const answer of Object.values(answers)) taken.set(answer.reading.evidence.id, answer);
-    // Every host is a member of one name, so the node belongs to who it is.
+    // The host engine gives all its members the same name, so the node is part of a member's identity.
     const before = previous?.members.find(
       ({ site: { node, member: name } }) => node === member.node && name === member.member,
     );
@@ -48,7 +51,7 @@ export async function gather<F extends SettingFields, P extends Probes>(
     const readings = Object.fromEntries(
       Object.entries(answers).flatMap(([name, answer]) => (name in shown ? [] : [[name, answer.reading]])),
     ) as Readings<P>;
-    // The same keys again: what was asked by these probes was read by their parsers.
+    // The cast is safe because these keys belong to the certificate probes, whose parsers produced the readings.
     const certificates = Object.keys(shown).flatMap(
       (name) => answers[name]?.reading ?? [],
     ) as Reading<SeenCertificate>[];
@@ -64,8 +67,8 @@ export async function gather<F extends SettingFields, P extends Probes>(
 }
 
 /**
- * What was read before each reading: one that was kept from the cycle before is not compared with itself, which would show no change, and
- * a failed one does not hide what went on while it failed.
+ * Selects the reading to compare each new one with. Cached readings are skipped because they would show no change, and
+ * failed ones because they would hide changes.
  */
 function readBefore<P extends Probes>(
   readings: Readings<P>,
@@ -80,7 +83,7 @@ function readBefore<P extends Probes>(
   return Object.fromEntries(earlier) as Readings<P>;
 }
 
-/** The settings of a member with the engine's standards where it says nothing. */
+/** Returns a member's settings, with the engine's defaults for those that are not set. */
 export function siteOf<F extends SettingFields>(
   engine: Engine<F, Probes, unknown> | { settings: F },
   member: Member,

@@ -17,24 +17,27 @@ import { gather, type Gathered } from "./gather";
 import { keepPace, lastKnown, measureCost, pausesMs, type ByUrgency, type Pace } from "./pace";
 import type { PastFigures } from "./past-figures";
 
-/** Keeps one assessment of each watched cluster fresh, and takes observations for the recovery runner. */
+/** Keeps the assessment of each monitored cluster up to date, and takes observations for the recovery runner. */
 export interface Monitor extends Observer {
-  /** Begins cycles for a cluster; with `watch` false it is read only when asked. */
+  /** Starts polling a cluster. If `watch` is false, the cluster is polled only on request. */
   add(cluster: Cluster): void;
   remove(clusterId: string): void;
-  /** Reads the cluster now; resolves when an assessment begun after the call is there. */
+  /** Polls the cluster now. Resolves when a poll that started after this call has finished. */
   refresh(clusterId: string): Promise<void>;
-  /** As `refresh`, where nobody waits for it: what it gives is announced, and what goes wrong ends nothing. */
+  /** Like `refresh`, but without waiting. The result is announced as usual, and errors are only logged. */
   refreshSoon(clusterId: string): void;
-  /** Its next reading comes as soon as that of a cluster that is not well; in a large fleet the others wait for minutes. */
+  /**
+   * Schedules the cluster's next poll as if it were unhealthy. In a large fleet, healthy clusters are polled minutes
+   * apart.
+   */
   hasten(clusterId: string): void;
   latest(clusterId: string): Assessment | null;
   evidence(clusterId: string, evidenceId: EvidenceId): EvidenceDetail | null;
-  /** Between two readings of a cluster that is well. */
+  /** Returns the interval between polls of a healthy cluster. */
   pauseMs(): number;
   /**
-   * Makes every assessment stale at once: the desktop was away, and nothing it knows is of now. Each is read again once `ready`, such as links
-   * that have to prove themselves first.
+   * Marks every assessment as stale, for example after this computer was asleep. Clusters are polled again once `ready`
+   * resolves, which lets connections be checked first.
    */
   distrust(ready?: Promise<void>): void;
   close(): void;
@@ -45,19 +48,22 @@ export interface MonitorParts {
   readonly access: Access;
   readonly take: TakeReadings;
   readonly engineOf: (cluster: Cluster) => AnyEngine;
-  /** The engine that reads the hosts themselves, for every cluster. */
+  /** The engine that monitors the hosts of every cluster. */
   readonly host: AnyEngine;
-  /** What is kept of these figures of a cluster. Never rejects. */
+  /** Loads the stored history of a cluster's metrics. Never rejects. */
   readonly pastFigures: (clusterId: string, shown: () => ShownFigures) => Promise<PastFigures>;
-  /** Hosts that somebody works on now. */
+  /** Returns the hosts that are currently in maintenance. */
   readonly inMaintenance: () => InMaintenance;
   readonly pauseMs: () => number;
-  /** Processor time that the core has used. */
+  /** Returns the CPU time that the core process has used. */
   readonly usedMs: () => number;
   readonly watch: boolean;
-  /** Until then only what is asked for is read. */
+  /** Until this resolves, clusters are polled only on request. */
   readonly beginsAfter?: Promise<void> | undefined;
-  /** `begunAt`: when its readings began, by the monotonic clock; null when nothing new was read. */
+  /**
+   * Publishes an assessment. `begunAt` is the monotonic time at which its poll started, or null if nothing new was
+   * read.
+   */
   readonly announce: (assessment: Assessment, begunAt: number | null) => void;
 }
 
@@ -69,14 +75,17 @@ interface Watched {
   taken: ReadonlyMap<EvidenceId, Taken>;
 }
 
-/** Until the preferences could be read for the first time. */
+/** The polling interval used until the preferences have been read successfully. */
 const firstPauseMs = 5_000;
-/** What one look leaves in doubt is looked at again this soon: what turned critical, and who did not answer. */
+/** The delay before polling again to confirm a new critical finding or a timeout. */
 const nextLookMs = 1_000;
-/** A silence, then what it proved to be, then that confirmed. */
+/** Three polls are enough to see a timeout, diagnose it and confirm the diagnosis. */
 const mostLooks = 3;
 
-/** Clusters that are begun to be read at once: at the start all are due. One that takes longer waits for its hosts. */
+/**
+ * Limits how many clusters are polled concurrently, because all are due at startup. A slow poll releases its slot,
+ * since it is only waiting for its hosts.
+ */
 const readAtOnce = 16;
 const readingWorkMs = 5_000;
 
@@ -88,16 +97,22 @@ export function createMonitor(given: MonitorParts): Monitor {
   const cost = measureCost(parts.usedMs);
   const pauses = (): ByUrgency => pausesMs(parts.pauseMs(), membersOf(watched.values()), cost.costMs());
   const pauseAfter = (level: Level): number => pauses()[isCalm(level) ? "calm" : "close"];
-  /** Two readings may be missed, but not where they are minutes apart. */
+  /** An assessment tolerates two missed polls, or fewer if polls are minutes apart. */
   const staleAfter = (level: Level): number => {
     const pauseMs = pauseAfter(level);
     return pauseMs + Math.min(2 * pauseMs, Math.max(60_000, pauseMs / 2)) + 10_000;
   };
-  /** Links that have to show that they are alive: until then a host that sleeps no more would look out of reach. */
+  /**
+   * Pending while connections are being checked after a resume. Polling before that would report reachable hosts as
+   * unreachable.
+   */
   let proving: Promise<void> | null = null;
-  /** By the monotonic clock: what was begun before is not of now, however late it comes. */
+  /** A monotonic time. Polls that started before it are stale, even if they finish later. */
   let distrustedAt = -Infinity;
-  /** Of each cluster the last look, a cycle's or a recovery's: one silence proves nothing, so the next look is held against it. */
+  /**
+   * The last observation of each cluster, from polling or from a recovery. A single timeout is inconclusive, so the
+   * next observation is compared with it.
+   */
   const lastLooks = new Map<string, Gathered<never, never>>();
 
   function add(cluster: Cluster): void {
@@ -124,11 +139,13 @@ export function createMonitor(given: MonitorParts): Monitor {
       pace: keepPace({
         pauseMs: () => {
           const { assessment } = entry;
-          // Whose hosts are still logging in is read as soon as they may be there.
+          // While logins to its hosts are in progress, poll the cluster at the configured interval, without slowing
+          // down for fleet size.
           return assessment === null || isConnecting(assessment) ? parts.pauseMs() : pauses()[urgencyOf(entry)];
         },
         inLine,
-        // One cluster that cannot be judged must not take the core, and with it all others, down. What was forgotten lost its hosts under it.
+        // An error in one cluster must not crash the core. Errors from a removed cluster are expected, because its
+        // connections were closed.
         failed: (error) => void (isWatched() && report(cluster.name, error)),
         turn: async () => {
           for (let looks = 1; ; looks += 1) {
@@ -229,7 +246,7 @@ interface Round {
   readonly begunAt: number;
 }
 
-/** A function that reads and judges a cluster once, and remembers what the next reading is compared with. */
+/** Returns a function that polls and assesses a cluster once, keeping the state that the next poll is compared with. */
 function cycleOf(
   parts: MonitorParts & { readonly staleAfter: (level: Level) => number },
   cluster: Cluster,

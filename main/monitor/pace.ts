@@ -1,29 +1,29 @@
 export interface Pace {
-  /** Runs the next turn now, or right after the one that is running; resolves when that turn is over. */
+  /** Polls now, or right after the running poll. Resolves when that new poll has finished. */
   now(): Promise<void>;
-  /** As `now`, where nobody waits for it: what goes wrong is told of. */
+  /** Like `now`, but without waiting. Errors are passed to `failed`. */
   soon(): void;
-  /** Runs a turn as soon as there is room for it, and then goes on by itself. */
+  /** Polls as soon as a slot is free, then keeps polling automatically. */
   start(): void;
-  /** The pause that is going on ends where `pauseMs` would end it now, if that is sooner. */
+  /** Shortens the current pause if `pauseMs` now returns a smaller value. */
   shorten(): void;
   stop(): void;
 }
 
 /**
- * Repeats a turn with a pause between the end of one and the start of the next, so that a slow cluster is never asked twice at once.
- * What goes wrong on a node is a turn's own result; a turn that throws all the same is told of, and the next one comes as ever.
+ * Repeats a poll with a pause between the end of one and the start of the next, so that polls of a slow cluster never
+ * overlap. If a poll throws, the error is reported and polling continues.
  */
 export function keepPace(parts: {
   readonly pauseMs: () => number;
   readonly turn: () => Promise<void>;
   readonly failed: (error: unknown) => void;
-  /** Where turns that nobody asked for wait until there is room for them; left out, there always is. */
+  /** The concurrency limiter for scheduled polls. If omitted, there is no limit. */
   readonly inLine?: (turn: () => Promise<void>) => Promise<void>;
 }): Pace {
   const inLine = parts.inLine ?? ((turn) => turn());
   let timer: NodeJS.Timeout | null = null;
-  /** Of the turn that waits in line; whoever asks for one meanwhile takes its place. */
+  /** Identifies the queued poll. A poll that is requested in the meantime replaces it. */
   let place: object | null = null;
   let running: Promise<void> | null = null;
   let stopped = false;
@@ -36,7 +36,7 @@ export function keepPace(parts: {
   }
 
   function start(): void {
-    // It waits already, and would lose its place.
+    // A poll is already queued, and queuing it again would lose its position.
     if (place !== null) return;
     const own = (place = {});
     void inLine(async () => {
@@ -57,7 +57,7 @@ export function keepPace(parts: {
 
   async function now(): Promise<void> {
     if (stopped) return;
-    // A turn under way may have read before the caller's change; only one started after the call tells of it.
+    // A running poll may have read the cluster before the caller's change, so wait for it and start a new one.
     await running?.catch(parts.failed);
     await run();
   }
@@ -78,7 +78,7 @@ export function keepPace(parts: {
   };
 }
 
-/** A value that is read anew each time, and is what it last was when it cannot be read: that is told of, and nobody stands still for it. */
+/** Wraps a getter so that, if it throws, the error is reported and the last successful value is returned. */
 export function lastKnown<T>(read: () => T, first: T, failed: (error: unknown) => void): () => T {
   let last = first;
   return () => {
@@ -91,23 +91,28 @@ export function lastKnown<T>(read: () => T, first: T, failed: (error: unknown) =
   };
 }
 
-/** Processor time of a member's reading, judged, until it was measured; docs/bench.md has the figures. */
+/** The assumed CPU time to poll and assess one member, used until it has been measured. See docs/bench.md. */
 const firstCostMs = 3;
-/** What is measured holds logins and all else that the core does; readings must neither stop for it nor crowd. */
+/**
+ * The measurement includes logins and all other work of the core, so it is clamped to keep polling from becoming too
+ * slow or too frequent.
+ */
 const costBoundsMs = { least: 1, most: 15 };
-/** So many readings are one measurement. */
+/** The number of member readings that make up one measurement. */
 const measuredReadings = 500;
 const newShare = 0.3;
-/** What the readings of all clusters together may take of one processor: a tenth, less room for second looks and for what a person asks. */
+/** The fraction of one CPU that polling may use: 10%, minus headroom for confirmation polls and user requests. */
 const mostShare = 0.085;
 
-/** Of members, or of their pauses. `close`: not well, or looked at by a person. */
+/**
+ * Member counts or polling pauses by urgency. `close` covers clusters that are unhealthy or that the user is viewing.
+ */
 export type ByUrgency = Readonly<Record<"close" | "calm", number>>;
 
 /**
- * Between two readings of a cluster: what the person set, and longer where so many members are read at that pace that the core would come to
- * nothing else, and take answers for late that are only waiting for it. What is followed closely may take half of all readings, or its part of
- * the fleet where that is more; the calm have the rest.
+ * Computes the pauses between polls. They equal the configured interval unless that would overload the core and cause
+ * false timeouts. Urgent clusters may use half of the polling budget, or their share of the fleet if that is larger;
+ * the others get the rest.
  */
 export function pausesMs(wantedMs: number, { close, calm }: ByUrgency, costMs: number): ByUrgency {
   const perMs = mostShare / costMs;
@@ -115,7 +120,7 @@ export function pausesMs(wantedMs: number, { close, calm }: ByUrgency, costMs: n
   return { close: closeMs, calm: calm === 0 ? closeMs : Math.max(closeMs, calm / (perMs - close / closeMs)) };
 }
 
-/** What the reading of a member costs on this machine, by the processor time that `usedMs` counts; it differs three times from one to another. */
+/** Measures the CPU time needed to poll one member, using `usedMs`. It varies by a factor of three between machines. */
 export function measureCost(usedMs: () => number): {
   readonly read: (memberCount: number) => void;
   readonly costMs: () => number;

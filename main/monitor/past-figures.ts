@@ -5,10 +5,13 @@ import { listThroughput, watchedFigures, type ShownFigures } from "../assess/wat
 import { seriesId, type HourRange } from "../../contract/model/history";
 import type { Clock } from "../clock";
 
-/** A trend of days does not change sooner, and what is usual an hour before and after is usual now. */
+/** Daily trends and hourly baselines change slowly, so they are cached for an hour. */
 const freshMs = 3_600_000;
 
-/** What is kept of the figures of a cluster: of those that fill up, and of who could take over, the last days, of the others what they are at this time of day. */
+/**
+ * A cluster's stored metric history: daily means for capacity and failover readiness, and time-of-day baselines for
+ * other metrics.
+ */
 export interface PastFigures {
   readonly days: PastDays;
   readonly usual: Before["usual"];
@@ -19,7 +22,7 @@ interface Kept {
   hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourRange[]>>;
 }
 
-/** Reads the kept history of a cluster once an hour. */
+/** Creates a cache that reads each cluster's stored history at most once an hour. */
 export function keepPastFigures(
   clock: Clock,
   history: Kept,

@@ -9,10 +9,13 @@ import {
 } from "./probe";
 import { addressOf } from "./wire/service-login";
 
-/** Renewed ones are seen within this time, long before any of them ends. */
+/**
+ * How often certificates are checked. A renewed certificate is detected within this time, long before any certificate
+ * expires.
+ */
 const everyMs = 600_000;
 
-/** Pure. Of every service that these probes reach over TLS, one that asks which certificate it shows. */
+/** Builds one certificate probe for each service that the given probes reach over TLS. */
 export function certificateProbes(probes: Probes): Readonly<Record<string, Probe<SeenCertificate>>> {
   return Object.fromEntries(
     certificateCalls(probes).map((ask): readonly [string, Probe<SeenCertificate>] => {
@@ -23,7 +26,7 @@ export function certificateProbes(probes: Probes): Readonly<Record<string, Probe
   );
 }
 
-/** Pure. The same as calls, one a service. */
+/** Builds one certificate call for each service that the given probes reach over TLS. */
 export function certificateCalls(probes: Probes): readonly CertificateCall[] {
   const calls = Object.values(probes).flatMap(({ ask }) => (isSecured(ask) ? [ask] : []));
   return [...new Map(calls.map((of) => [addressOf(of).service, { kind: "certificate", of } as const])).values()];

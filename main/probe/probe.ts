@@ -4,15 +4,18 @@ import type { Sentence } from "../../contract/i18n/message";
 import type { Command, DialTarget } from "../ssh/access";
 import type { KafkaRequest, Wanted } from "./wire/kafka/codec";
 
-/** What is put to a node. Every form can be shown as text (`showAsk`), so that a figure can be traced to it. */
+/**
+ * The request that a probe sends to a host. Every kind can be formatted as text (`showAsk`), so that a metric can be
+ * traced to its source.
+ */
 export type Ask =
-  /** A constant script of shell builtins for the long-lived sh: starts no process. */
+  /** A fixed script of shell builtins. It runs in the persistent shell and starts no process. */
   | { readonly kind: "read"; readonly script: string; readonly runAs?: string }
-  /** Starts a process; never for a routine read. */
+  /** A command that starts a process. Never used for routine polling. */
   | { readonly kind: "run"; readonly command: Command }
   | Call;
 
-/** Something asked of a service behind a node over a stream the node dialled: no process is started there. */
+/** A request to a service, sent through an SSH-forwarded connection. It starts no process on the host. */
 export type Call = ServiceCall | CertificateCall;
 export type ServiceCall =
   | PostgresCall
@@ -25,38 +28,47 @@ export type ServiceCall =
   | JmxCall
   | HadoopCall;
 
-/** The answer's text is the certificate that the call's service shows, as JSON (`Certificate`), whether it is known or not. */
+/**
+ * Fetches the TLS certificate of the service that `of` addresses. The response is the certificate as JSON
+ * (`Certificate`), whether or not it is trusted.
+ */
 export interface CertificateCall {
   readonly kind: "certificate";
   readonly of: ServiceCall;
 }
 
-/** What one service of a member shows. */
+/** The certificate presented by one service of a member. */
 export interface SeenCertificate {
   readonly service: string;
   readonly certificate: Certificate;
 }
 
 /**
- * How TLS is spoken with a service. A file is one of this desktop or, behind `host:`, one of the service's own host that the login may
- * read; empty for none.
+ * The TLS settings for a service. Each file is a path on this computer or, with the prefix `host:`, a path on the
+ * service's host that the SSH user can read. An empty string means no file.
  */
 export interface Tls {
-  /** The name its certificate must be for; empty where that is not looked at. */
+  /** The name that the server certificate must match. If empty, the name is not verified. */
   readonly serverName: string;
-  /** Of the authority that must have signed it; where none is named, the first certificate seen is the known one. */
+  /**
+   * The certificate of the CA that must have signed the server certificate. If empty, the first certificate seen is
+   * trusted.
+   */
   readonly caFile: string;
-  /** What the service wants its clients to show, and the key to it. */
+  /** The client certificate and its private key, if the service requires one. */
   readonly certFile: string;
   readonly keyFile: string;
 }
 
-/** The answer's text is the rows as a JSON list of objects, every value as PostgreSQL's own text or null. */
+/**
+ * A SQL statement for PostgreSQL. The response is a JSON list of row objects, with each value in PostgreSQL's text
+ * format or null.
+ */
 export interface PostgresCall {
   readonly kind: "postgres";
   readonly login: PostgresLogin;
   readonly statement: string;
-  /** Ends its session with the call: a session that is kept keeps others from dropping its database. */
+  /** Closes the session after the call, because an open session prevents its database from being dropped. */
   readonly endsSession?: true;
 }
 
@@ -67,79 +79,94 @@ export interface PostgresLogin {
   readonly tls?: Tls | null;
 }
 
-/** The answer's text is the reply as JSON; an error reply of the server is `{"error":"ERR …"}`. */
+/** A Redis command. The response is the reply as JSON; an error reply becomes `{"error":"ERR …"}`. */
 export interface RedisCall {
   readonly kind: "redis";
   readonly login: RedisLogin;
   readonly command: readonly [string, ...string[]];
-  /** Uses a connection of its own and closes it after the reply. */
+  /** Uses a dedicated connection and closes it after the reply. */
   readonly endsSession?: true;
 }
 
 export interface RedisLogin {
-  /** Where it is no data server, which may have other passwords. */
+  /** Set for a sentinel, whose password may differ from that of the data servers. */
   readonly service?: "Redis Sentinel";
   readonly target: DialTarget;
-  /** An ACL user; empty for the default one. */
+  /** The ACL user name, or empty for the default user. */
   readonly user: string;
   readonly tls?: Tls | null;
 }
 
-/** The answer's text is the status line, an empty line and the body, whatever the status is. */
+/** An HTTP request. For any status code, the response text is the status line, an empty line and the body. */
 export interface HttpCall {
   readonly kind: "http";
   readonly login: HttpLogin;
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly path: string;
   readonly body?: string;
-  /** True for a POST that only reads, as etcd's gateway has them. */
+  /** True for a read-only POST, as used by etcd's gRPC gateway. */
   readonly reads?: true;
 }
 
 export interface HttpLogin {
-  /** The service's own name, for people. */
+  /** The service name shown in messages. */
   readonly service: string;
   readonly target: DialTarget;
   readonly tls: Tls | null;
-  /** Who asks, with a password: in the header of each request, or by a token that etcd gives for it. Left out: nobody in particular. */
+  /**
+   * The account to authenticate as, using HTTP basic authentication or an etcd token. If omitted, requests are
+   * anonymous.
+   */
   readonly account?: { readonly user: string; readonly by: "basic" | "etcd-token" };
 }
 
-/** The answer's text is the response's fields as JSON, whatever error codes they hold. */
+/** A Kafka protocol request. The response is returned as JSON, even if it contains error codes. */
 export interface KafkaCall {
   readonly kind: "kafka";
   readonly login: KafkaLogin;
   readonly request: KafkaRequest;
-  /** By the names of Kafka's own message definitions; what is left out has their defaults. */
+  /** The request fields, named as in Kafka's message definitions. Omitted fields take their default values. */
   readonly body: Readonly<Record<string, unknown>>;
-  /** Of a large answer. */
+  /** Selects the parts of a large response to keep. */
   readonly wanted?: Wanted;
-  /** In the place of a body: it is made of what the same connection tells of first. */
+  /** Replaces `body` with one built from a list of items that is first fetched over the same connection. */
   readonly ofEvery?: KafkaList;
 }
 
 export type KafkaList =
-  /** Of a `DescribeConfigs`: these settings of every topic there is. */
+  /** For `DescribeConfigs`: the named settings of every topic. */
   | { readonly topic: readonly string[] }
-  /** Of an `OffsetFetch`, `DescribeGroups` or `ConsumerGroupDescribe`: every group of these kinds that this broker keeps. */
+  /**
+   * For `OffsetFetch`, `DescribeGroups` or `ConsumerGroupDescribe`: every group of the given type that this broker
+   * coordinates.
+   */
   | { readonly group: "all" | "classic" | "consumer" }
-  /** Of a `ListOffsets`: the end of every partition that this broker leads. */
+  /** For `ListOffsets`: the end offset of every partition that this broker leads. */
   | { readonly partitionLedBy: number }
-  /** Of a `DescribeProducers`: the partitions that this broker leads and that nobody who reads committed messages may read to the end. */
+  /**
+   * For `DescribeProducers`: the partitions led by this broker in which read_committed consumers cannot read to the
+   * end.
+   */
   | { readonly partitionHeldBackOn: number }
-  /** Of a `DescribeTopicPartitions`: every partition without a leader. Of a `ListOffsets`: where this broker's own copies of them end. */
+  /**
+   * For `DescribeTopicPartitions`: every partition without a leader. For `ListOffsets`: the end offsets of this
+   * broker's replicas of those partitions.
+   */
   | { readonly partition: "offline" }
-  /** Of a `DescribeTransactions`: every transaction that this broker coordinates and that has not ended. */
+  /** For `DescribeTransactions`: every unfinished transaction that this broker coordinates. */
   | { readonly transaction: "unfinished" };
 
 export interface KafkaLogin {
   readonly target: DialTarget;
-  /** Absent where the listener wants no login. */
+  /** Omitted if the listener requires no authentication. */
   readonly user?: string;
   readonly tls?: Tls | null;
 }
 
-/** One word, answered until the service closes; the answer's text is all it said. */
+/**
+ * A one-word command, such as a ZooKeeper four-letter word. The response is everything the service sends until it
+ * closes the connection.
+ */
 export interface WordCall {
   readonly kind: "words";
   readonly service: string;
@@ -148,13 +175,16 @@ export interface WordCall {
   readonly word: string;
 }
 
-/** Reads one znode in a session of its own. The answer's text is `{"error":0,"data":"0a03…"}`: ZooKeeper's code, and the bytes in hexadecimal. */
+/**
+ * Reads one znode in a dedicated session. The response is `{"error":0,"data":"0a03…"}`, with ZooKeeper's error code and
+ * the data in hexadecimal.
+ */
 export interface ZnodeCall extends Omit<WordCall, "kind" | "word"> {
   readonly kind: "znode";
   readonly path: string;
 }
 
-/** A `SELECT JSON` that reads; the answer's text is the rows as a JSON list, each as Cassandra itself wrote it. */
+/** A CQL `SELECT JSON` query. The response is a JSON list of the rows, each exactly as Cassandra formatted it. */
 export interface CqlCall {
   readonly kind: "cql";
   readonly login: CqlLogin;
@@ -163,69 +193,82 @@ export interface CqlCall {
 
 export interface CqlLogin {
   readonly target: DialTarget;
-  /** Empty for the role that a new cluster has; asked for only where the node wants a login. */
+  /** The role name, or empty for Cassandra's default role. Used only if the node requires authentication. */
   readonly user: string;
   readonly tls?: Tls | null;
 }
 
-/** The answer's text is `{"beans":[{"name":…, ATTRIBUTE:…}]}`, or `{"error":…}` where the JVM refuses, as one that wants a login does. */
+/**
+ * Reads JMX attributes. The response is `{"beans":[{"name":…, ATTRIBUTE:…}]}`, or `{"error":…}` if the JVM refuses, for
+ * example because it requires authentication.
+ */
 export interface JmxCall {
   readonly kind: "jmx";
   readonly service: string;
   readonly target: Extract<DialTarget, { readonly kind: "tcp" }>;
-  /** The attributes to be read, by the name of their bean or a pattern with `*`. */
+  /** The attributes to read, keyed by bean name or by a pattern with `*`. */
   readonly beans: Readonly<Record<string, readonly string[]>>;
 }
 
 /**
- * A call of Hadoop's own protocol, as its command line makes it. The answer's text is its fields by their numbers as JSON, a message within it
- * as the text of its bytes.
+ * A Hadoop RPC call, as made by Hadoop's command-line tools. The response is JSON keyed by protobuf field number, with
+ * the bytes of nested messages decoded as text.
  */
 export interface HadoopCall {
   readonly kind: "hadoop";
   readonly login: HadoopLogin;
-  /** As `org.apache.hadoop.ha.HAServiceProtocol`. */
+  /** The protocol name, such as `org.apache.hadoop.ha.HAServiceProtocol`. */
   readonly protocol: string;
   readonly method: string;
   readonly request?: ProtobufFields;
 }
 
 export interface HadoopLogin {
-  /** The service's own name, for people. */
+  /** The service name shown in messages. */
   readonly service: string;
   readonly target: DialTarget;
-  /** Who asks. Without Kerberos a daemon takes the name it is given; with it, it refuses the call. */
+  /** The user to call as. Without Kerberos, the daemon trusts this name; with Kerberos, it rejects the call. */
   readonly user: string;
 }
 
-/** A message by the numbers of its fields: a number or a flag, a text, or a message within it. */
+/**
+ * A protobuf message keyed by field number. Each value is a number (also used for booleans), a string or a nested
+ * message.
+ */
 export interface ProtobufFields {
   readonly [field: number]: number | string | ProtobufFields;
 }
 
-/** A question and the parser of its answer, kept together so that neither drifts from the other. */
+/** A query and the parser for its response, defined together so that they stay consistent. */
 export interface Probe<T> {
   readonly ask: Ask;
   readonly deadlineMs?: number;
   readonly maxBytes?: number;
-  /** Asked again no sooner than this; in between the last reading stands, with its own age; without a value, a minute at most. 0 or absent: every cycle. */
+  /**
+   * The minimum interval between runs. In between, the last reading is reused with its original timestamp; a reading
+   * without a value is reused for at most a minute. If 0 or omitted, the probe runs on every poll.
+   */
   readonly everyMs?: number;
   /**
-   * Always, where nothing is said. `in-cycles`: dear to the service and nothing a recovery rests on, so a recovery's looks leave it out.
-   * `for-recoveries`: starts a process or costs time, so only a recovery's looks ask it. `when-silent`: only after another probe of this
-   * member got no answer in the same round, so it costs nothing where all is well.
+   * Restricts when the probe runs; by default it always runs. `in-cycles`: only during regular polling, because it is
+   * expensive and no recovery needs it. `for-recoveries`: only during recoveries, because it is slow or starts a
+   * process. `when-silent`: only if another probe of the same member timed out in this poll, so it costs nothing on a
+   * healthy cluster.
    */
   readonly asked?: "in-cycles" | "for-recoveries" | "when-silent";
-  /** Pure. Asked after the member's other probes, and only where their readings show that it is needed. */
+  /**
+   * If defined, the probe runs after the member's other probes, and only if this returns true for their readings. Must
+   * have no side effects.
+   */
   isNeeded?(others: Readings<Probes>): boolean;
   /**
-   * Pure and total over texts: returns the value, throws NotThere when the engine says there is no such thing here,
-   * ParseError on a text it does not know.
+   * Parses the response without side effects. Throws `NotThere` if the engine reports that the value is not available,
+   * and ParseError if the text is not recognized.
    */
   parse(text: string): T;
 }
 
-/** The answer came, and no value can be made of it. `line` is what could not be read. */
+/** Thrown when a response cannot be parsed. `line` is the offending text. */
 export class ParseError extends Error {
   readonly what: string;
   readonly line: string;
@@ -237,7 +280,10 @@ export class ParseError extends Error {
   }
 }
 
-/** The node answered, and the answer is that it has none: wrong role, feature off, not allowed. */
+/**
+ * Thrown when the host responds but the value is not available, for example because of the member's role, a disabled
+ * feature or missing permission.
+ */
 export class NotThere extends Error {
   readonly sentence: Sentence;
   constructor(reason: Sentence) {
@@ -247,7 +293,7 @@ export class NotThere extends Error {
   }
 }
 
-/** What became of one ask. `reason` of anything but a value is a sentence for people. */
+/** The result of running one probe. If there is no value, `reason` explains why to the user. */
 export type Reading<T> =
   | { readonly kind: "value"; readonly value: T; readonly evidence: Evidence }
   | { readonly kind: "not-there"; readonly reason: Sentence; readonly evidence: Evidence }
@@ -257,7 +303,7 @@ export type Probes = Readonly<Record<string, Probe<unknown>>>;
 export type ValueOf<P> = P extends Probe<infer T> ? T : never;
 export type Readings<P extends Probes> = { readonly [N in keyof P]: Reading<ValueOf<P[N]>> };
 
-/** A reading with its raw text, as the probes' runner gives it; the raw text is kept for the evidence view and recordings. */
+/** A reading together with the raw response, which is kept for the evidence view and for test recordings. */
 export interface Taken {
   readonly reading: Reading<unknown>;
   readonly raw: string;
@@ -267,7 +313,7 @@ export function evidenceId(node: string, member: string, probe: string): Evidenc
   return `${node}/${member}/${probe}`;
 }
 
-/** Nobody answered in time: neither a refusal nor an answer of another kind. */
+/** Returns true if the failure was a timeout, as opposed to a refusal or any other response. */
 export function isSilence({ code }: Sentence): boolean {
   return code === "wire/silent" || code === "ssh/deadline";
 }

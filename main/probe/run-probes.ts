@@ -23,29 +23,29 @@ import { type Wire } from "./wire/wire";
 
 export type Purpose = "cycle" | "recovery";
 
-/** Puts an engine's probes to one member and gives a reading for each; never rejects. */
+/** Runs an engine's probes against one member and returns a reading for each. Never rejects. */
 export type TakeReadings = (
   access: NodeAccess,
   member: string,
   probes: Probes,
   previous: ReadonlyMap<EvidenceId, Taken>,
-  /** Who asks: some probes are for the one or the other alone. */
+  /** Whether this is a regular poll or a recovery. Some probes run for only one of the two. */
   purpose?: Purpose,
 ) => Promise<Readonly<Record<string, Taken>>>;
 
-/** The reason where an answer came that its parser does not know. */
+/** The message code for a response that the probe's parser does not recognize. */
 const unreadable = "probe/unreadable";
 const keptWithoutValueMs = 60_000;
 
 const standardDeadlineMs = 5_000;
 const standardMaxBytes = 4 << 20;
-/** Of a raw answer this much is kept for a person to look at. */
+/** The maximum size of the raw response kept for display. */
 const keptRawBytes = 64 << 10;
 
 export interface TakeParts {
   readonly clock: Clock;
   readonly wire: Wire;
-  /** Of a raw answer this much is kept; a recorder keeps all. */
+  /** The maximum size of the raw response to keep. The test recorder keeps all of it. */
   readonly keptRawBytes?: number;
 }
 
@@ -54,7 +54,8 @@ export function createTakeReadings(parts: TakeParts): TakeReadings {
     const ask = async ([name, probe]: readonly [string, Probe<unknown>]): Promise<readonly [string, Taken]> => {
       const id = evidenceId(access.node, member, name);
       const earlier = previous.get(id);
-      // A desktop's clock that was set back leaves a reading of the future: its age is not known, so it is read anew.
+      // If this computer's clock was set back, a reading may be dated in the future. Its age is then unknown, so the
+      // probe runs again.
       const ageMs = parts.clock.nowMs() - (earlier?.reading.evidence.takenAt ?? 0);
       const isFresh = earlier !== undefined && ageMs >= 0 && ageMs < keptMs(earlier.reading, probe.everyMs ?? 0);
       if (probe.asked === (purpose === "recovery" ? "in-cycles" : "for-recoveries"))
@@ -84,8 +85,9 @@ function whyNotAsked(probe: Probe<unknown>, others: Readings<Probes>): Code | nu
 }
 
 /**
- * An answer without a value is as dear to ask again as one with it, so it is kept too, but never for long: what a service could not tell
- * while it changed its leader is told a moment later. Where no answer came, it is asked again at once.
+ * Returns how long a reading may be reused. A response without a value is as expensive to fetch as any other, so it is
+ * also cached, but only briefly, because the cause may be temporary, such as a leader change. A probe that got no
+ * response is retried at the next poll.
  */
 function keptMs(reading: Reading<unknown>, everyMs: number): number {
   if (reading.kind === "value") return everyMs;
@@ -113,7 +115,10 @@ const hidepidProbe: Probe<boolean> = {
   parse: (text) => text.trim() === "hidden",
 };
 
-/** Repeats a read in root's persistent shell if `hidepid` hid its process. If sudo refuses, the login's own reading stands. */
+/**
+ * Runs a probe, and repeats it in root's persistent shell if `hidepid` hid the process. If sudo refuses, the login
+ * user's reading is returned.
+ */
 async function takeDespiteHidepid(
   parts: TakeParts,
   access: NodeAccess,
@@ -154,7 +159,7 @@ async function take(parts: TakeParts, access: NodeAccess, id: EvidenceId, probe:
   return { reading, raw: raw.slice(0, parts.keptRawBytes ?? keptRawBytes) };
 }
 
-/** Pure. What an answer's text says, in the words of its probe. */
+/** Parses a raw response with the probe's parser and returns the reading. */
 export function readingOf<T>(
   probe: Probe<T>,
   raw: string,
@@ -170,7 +175,7 @@ export function readingOf<T>(
   }
 }
 
-/** Why an ask gave no value, for people. */
+/** Converts a probe error into a message for the user. */
 export function reasonOf(error: unknown, node: string): Sentence {
   if (error instanceof SshError || error instanceof WireError || error instanceof NotThere) return error.sentence;
   if (error instanceof OutcomeUnknown) return error.problem.sentence;
@@ -207,7 +212,10 @@ async function put(parts: TakeParts, access: NodeAccess, probe: Probe<unknown>):
   }
 }
 
-/** What another probe's answer has cut off is asked again: a probe only reads, and that other one is not among them any more. */
+/**
+ * Sends a call, and retries if another probe's response interrupted the shared connection. Retrying is safe because
+ * probes only read, and the offending call is no longer pending.
+ */
 async function callOn(wire: Wire, access: NodeAccess, call: Call, limits: Limits): Promise<string> {
   for (;;) {
     try {
@@ -223,7 +231,7 @@ function whole(text: string, droppedBytes: number, node: string): string {
   return text;
 }
 
-/** Why an answer whose end was not seen, or that was cut short, is not read. */
+/** Creates the error for a command whose output is incomplete or was cut off. */
 function unread(
   ending: Exclude<Ending, { kind: "exited" | "start-failed" }>,
   deadlineMs: number,

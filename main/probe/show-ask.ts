@@ -3,7 +3,7 @@ import { quote } from "../ssh/quote";
 import type { Ask, Call } from "./probe";
 import { addressOf, targetName } from "./wire/service-login";
 
-/** An ask as text, byte for byte what is sent, with where it is sent to. */
+/** Formats a probe query as text, showing exactly what is sent and where. */
 export function showAsk(access: NodeAccess, ask: Ask): string {
   switch (ask.kind) {
     case "read":
@@ -24,7 +24,7 @@ export function showAsk(access: NodeAccess, ask: Ask): string {
   }
 }
 
-/** What is sent to the service, as its own users would write it. */
+/** Formats a service call in the syntax that users of that service would write. */
 export function showCall(call: Call): string {
   switch (call.kind) {
     case "postgres":
@@ -51,7 +51,7 @@ export function showCall(call: Call): string {
   }
 }
 
-/** To whom a call goes, as seen from the node. */
+/** Formats the destination of a call, as seen from the host. */
 export function recipientOf(call: Call): string {
   switch (call.kind) {
     case "postgres":

@@ -27,7 +27,9 @@ export const wireErrorKinds = [
 ] as const;
 export type WireErrorKind = (typeof wireErrorKinds)[number];
 
-/** A service behind a node did not answer as its protocol says; the SSH connection itself is well. */
+/**
+ * Thrown when a call to a service fails at the level of the service's protocol. The SSH connection itself is healthy.
+ */
 export class WireError extends Error {
   readonly kind: WireErrorKind;
   readonly facts: Readonly<Record<string, Fact>>;

@@ -4,10 +4,10 @@ import type { Sentence } from "../../contract/i18n/message";
 import type { Effect, Engine, SettingFields } from "../engine/engine";
 import type { Probes } from "../probe/probe";
 
-/** One look at a whole cluster with nothing taken from an earlier cycle. */
+/** The result of one poll of a whole cluster, with no readings reused from earlier polls. */
 export interface Observation<S> {
   readonly snapshot: S;
-  /** When the oldest reading in it was taken, desktop wall clock. */
+  /** The local wall-clock time of the oldest reading in the snapshot. */
   readonly takenAt: number;
 }
 
@@ -18,67 +18,78 @@ export interface Observer {
   ): Promise<Observation<S>>;
 }
 
-/** What became of something that was to change a node. */
+/** The outcome of sending a change to a node. */
 export type Performed =
-  /** The node's end was seen. `problem` is what it says went wrong; success is still for fresh readings to tell. */
+  /**
+   * The node reported that the operation finished. `problem` is the error that it reported, if any. Success must still
+   * be verified with fresh readings.
+   */
   | { readonly kind: "answered"; readonly output: string; readonly problem: Sentence | null }
-  /** Proven that nothing reached the node. */
+  /** The operation is known not to have run on the node. */
   | {
       readonly kind: "not-sent";
       readonly reason: Sentence;
-      /** The node itself refused, as where the login may not do it, and would again. */
+      /** Set if the node itself refused, for example for lack of privileges, so a retry would fail too. */
       readonly isRefused?: true;
     }
-  /** It may or may not have happened. */
+  /** The operation may or may not have run. */
   | { readonly kind: "unknown"; readonly reason: Sentence };
 
 export interface Performer {
-  /** The bytes `perform` would send, for showing and for the fingerprint. */
+  /** Returns the exact text that `perform` would send, for display and for the plan fingerprint. */
   show(node: string, effect: Effect): string;
-  /** The account it runs as. */
+  /** Returns the account that the effect runs as. */
   account(node: string, effect: Effect): string;
-  /** Checks on the node, without changing it, that these effects may be run and that each stop and start can work. Returns the objections. */
+  /**
+   * Checks on the node, without changing anything, that these effects are permitted and that each stop and start can
+   * work. Returns the blockers.
+   */
   verify(node: string, effects: readonly Effect[]): Promise<readonly Sentence[]>;
-  /** The first output of a server that the effect started `elapsedMs` ago, if the server has exited since; otherwise null. */
+  /**
+   * If the server that the effect started `elapsedMs` ago has exited, returns its initial output. Otherwise returns
+   * null.
+   */
   readStartFailure(
     step: Pick<SentStep, "node" | "reachedAs">,
     effect: Effect,
     elapsedMs: number,
   ): Promise<string | null>;
-  /** Why a node could keep no record of a command, and so would refuse it; null where it can. */
+  /** Returns the reason that a node cannot record commands and would therefore refuse them, or null if it can. */
   whyNoRecord(step: Pick<SentStep, "node" | "reachedAs">): Promise<Sentence | null>;
   /**
-   * Sends once and never again: `id` names this step of this run for ever, and a command's node remembers it. Refuses (not-sent)
-   * when what it would send is not byte for byte `shown`, and sends and asks by the way `reachedAs` alone, also after a lost link.
-   * Refuses too where the node no longer has the run's lease: its node says so of a command, and is asked right before a call. Nothing begins to
-   * leave after `latestAt` (desktop wall clock).
+   * Sends a step at most once. `id` permanently identifies the step, and the node records it for shell commands. Only
+   * the SSH route `reachedAs` is used, even after a reconnect. Returns `not-sent` if the text to send differs from
+   * `shown`, if the node no longer holds the run's lease, or if `latestAt` (local wall-clock time) has passed. The node
+   * checks the lease for a shell command; for an API call it is checked just before sending.
    */
   perform(id: string, step: SentStep, effect: Effect, leaseId: string, latestAt: number): Promise<Performed>;
   /**
-   * What became of a command sent under `id`, as its node tells within `withinMs`; sends nothing that changes the cluster. Not for calls
-   * to a service: the node would tell that it never had one.
+   * Asks the node for the outcome of the command sent under `id`, waiting up to `withinMs`. Sends nothing that changes
+   * the cluster. Do not use this for API calls, because the node does not record them and would report that they never
+   * ran.
    */
   recall(id: string, step: Pick<SentStep, "node" | "reachedAs" | "reboots">, withinMs: number): Promise<Performed>;
 }
 
-/** What was approved of a step that is of matter to who sends it. */
+/** The fields of an approved step that are needed to send it. */
 export type SentStep = Pick<PlanStep, "node" | "reachedAs" | "shown" | "deadlineMs" | "reboots">;
 
-/** Who changes a cluster, for the person who is refused meanwhile. */
+/** Identifies the run that is changing a cluster. Shown to other operators whose runs are refused. */
 export interface LeaseHolder {
   readonly runId: string;
-  /** The desktop account, and the name of its machine. */
+  /** The operator's local account name. `desktop` is the host name of the operator's computer. */
   readonly operator: string;
   readonly desktop: string;
   readonly action: string;
   readonly cluster: string;
 }
 
-/** Keeps every other desktop from a cluster's hosts while a run changes it. */
+/** Prevents other Evenkeel instances from changing a cluster's hosts during a run. */
 export interface Leases {
   /**
-   * Has the hosts to itself, or says who has them. `needed` are those that the run sends something to. `isOver` tells of a run whether it was
-   * this desktop's and is carried out by nobody any more: what it left is taken over at once.
+   * Acquires the lease on the cluster's hosts, or reports the current holder. `needed` lists the hosts that the run
+   * sends commands to. `isOver` returns true for a run of this instance that is no longer executing; its lease is taken
+   * over immediately.
    */
   take(
     cluster: Cluster,
@@ -87,26 +98,35 @@ export interface Leases {
     isOver: (runId: string) => boolean,
   ): Promise<Lease | { readonly refused: Sentence }>;
   /**
-   * Has the hosts again that `id` was given, for a desktop that was started anew. Null where most of them, or one of `needed`, do not keep it any
-   * more: another may have been at work since.
+   * Resumes the lease `id` after a restart of the app. Returns null if a majority of the hosts, or any host in
+   * `needed`, no longer holds it, because another instance may have made changes since.
    */
   resume(cluster: Cluster, needed: readonly string[], holder: LeaseHolder, id: string): Promise<Lease | null>;
-  /** Who has a host of the cluster now; null where nobody is seen. Takes nothing. */
+  /**
+   * Describes the current lease holder on any host of the cluster, or returns null if none is found. Acquires nothing.
+   */
   rival(cluster: Cluster, holder: LeaseHolder, isOver: (runId: string) => boolean): Promise<Sentence | null>;
 }
 
 export interface Lease {
   readonly id: string;
-  /** On which hosts others are kept out, and on which they are not. */
+  /** Describes which hosts the lease covers and which it does not. */
   readonly reach: Sentence;
   /**
-   * Why nothing more may be sent; null while every host that could be read since `lookBegunAt` (desktop wall clock) is the run's own. `again`:
-   * one came or went meanwhile, and only a new look tells what was read of it. `isAskedAnew`: every host says so now, and not when it was
-   * renewed last.
+   * Returns null if the run holds the lease on every host that was reachable since `lookBegunAt` (local wall-clock
+   * time). Returns `again` if a host connected or disconnected meanwhile, so the poll must be repeated. Otherwise
+   * returns the reason that nothing more may be sent. With `isAskedAnew`, every host is queried now instead of relying
+   * on the last renewal.
    */
   confirm(lookBegunAt: number, isAskedAnew?: boolean): Promise<Sentence | "again" | null>;
-  /** The run itself has rebooted this host, which ended the lease there: it is taken like one that the run never had. */
+  /**
+   * Call this after the run reboots a host, which ends the lease there. The lease is then acquired again as on a new
+   * host.
+   */
   forget(node: string): void;
-  /** Gives the hosts back, but those where something of the run may still go on: there it ends by itself. */
+  /**
+   * Releases the lease, except on hosts where a command of the run may still be running. There the lease expires on its
+   * own.
+   */
   release(stillAtWork: readonly string[]): Promise<void>;
 }

@@ -14,52 +14,70 @@ import { act, recordOf, withUndo, type Approval, type Signer } from "./journal/r
 import { stillAtWork, unsentSkipped, wasSent } from "./journal/run-state";
 
 export interface RunnerParts extends PlanningParts, RunBookParts, DoubtParts, Signer {
-  /** The name of this machine, for people at others. */
+  /** The host name of this computer, shown to operators on other computers. */
   readonly desktop: string;
   readonly leases: Leases;
   readonly isReadOnly: () => boolean;
 }
 
 export interface Runner {
-  /** `command`: a person's own, run on each host while its server is stopped. */
+  /** Plans a recovery. `command` is an optional custom command that runs on each host while its server is stopped. */
   plan(cluster: Cluster, action: string, target: string, command?: string): Promise<PlanAnswer>;
   /** Plans from a given snapshot of the cluster's engine, for the preflight check. The plan is not saved, so it cannot be approved. */
   rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanAnswer>;
-  /** A plan for the members that a run left without their turn. */
+  /** Plans the rest of a rolling operation, for the members that a run did not reach. */
   planRest(runId: string): Promise<PlanAnswer>;
-  /** A plan that takes back what a run left. */
+  /** Plans the undo of a run's changes. */
   planUndo(runId: string): Promise<PlanAnswer>;
-  /** Resolves once the run has begun; how it goes on is announced. Throws RecoveryError when it was not begun. */
+  /**
+   * Approves a plan and resolves once its run has started. Progress is emitted as events. Throws RecoveryError if the
+   * run does not start.
+   */
   approve(planId: string, fingerprint: string, typed: string, reason: string): Promise<RunRecord>;
-  /** The same for a plan that a person allowed to start by itself. One that is R3, or that ran too often lately, only a person may approve. */
+  /**
+   * Like `approve`, for an automatic recovery. A plan that may lose data (R3) or has run too often recently is refused,
+   * because only an operator may approve it.
+   */
   approveByItself(plan: Plan, reason: string, mayStillBegin: () => boolean): Promise<RunRecord>;
-  /** Why only a person may approve a plan; null where it may begin by itself. */
+  /** Returns the reason that a plan needs an operator's approval, or null if it may start automatically. */
   whyNotByItself(plan: Plan): Sentence | null;
-  /** The run once nothing more is sent of it, and its hosts are given back. */
+  /** Resolves with the run once it has finished and released its lease. */
   ended(runId: string): Promise<RunRecord>;
-  /** Until the runs that have ended have given their hosts back, seconds at most: else other desktops are kept out for a minute. */
+  /**
+   * Waits a few seconds at most for finished runs to release their leases. Otherwise other Evenkeel instances would be
+   * blocked for a minute.
+   */
   givenBack(): Promise<void>;
-  /** Nothing further is sent; the step under way is judged as usual. */
+  /** Requests that no further steps are sent. The step in progress is still verified as usual. */
   stop(runId: string): RunRecord;
-  /** Settles a run in doubt by what fresh readings show, and by nothing else. */
+  /** Resolves an in-doubt run, based only on fresh evidence from the cluster. */
   resolve(runId: string): Promise<RunRecord>;
-  /** As `resolve`, where no person asked: a host of the cluster answers again. Nothing happens where no run of it is in doubt. */
+  /**
+   * Like `resolve`, but triggered when a host of the cluster reconnects. Does nothing if the cluster has no in-doubt
+   * run.
+   */
   hostIsBack(clusterId: string): Promise<void>;
   acknowledge(runId: string, note: string): RunRecord;
-  /** The last word on each run of a cluster, oldest first. */
+  /** Returns the latest record of each run of a cluster, oldest first. */
   runs(clusterId: string): readonly RunRecord[];
   openRun(clusterId: string): RunRecord | null;
-  /** From the moment a plan is approved, before its run is in the journal, until nothing of it is open: nobody's login may change its way. */
+  /**
+   * Returns true from the approval of a plan, even before its run is in the journal, until the run is resolved. Logins
+   * must not be changed during that time.
+   */
   isUnderWay(clusterId: string): boolean;
-  /** Why this process may not recover, nor settle or acknowledge what was left; null where it may. */
+  /** Returns the reason that this process cannot start, resolve or acknowledge runs, or null if it can. */
   barred(): Sentence | null;
-  /** Stands for the whole journal. */
+  /** Returns the digest of the journal's last line, which covers the whole journal. */
   journalHead(): string;
-  /** Why the journal does not tell all runs; null when it does. */
+  /** Returns the reason that some runs cannot be read from the journal, or null if all can. */
   journalProblem(): Sentence | null;
-  /** What the app left between two steps when it died is taken back where that was approved, as long as the hosts are still kept for it. */
+  /**
+   * Rolls back the runs that were interrupted between two steps when the app exited, if their plans approved a rollback
+   * and their leases are still held.
+   */
   takeUpLeft(): Promise<void>;
-  /** Every plan is gone: what they rest on may no longer be so. */
+  /** Discards all pending plans, because their assumptions may no longer be true. */
   dropPlans(): void;
 }
 
@@ -71,7 +89,7 @@ export function createRunner(parts: RunnerParts): Runner {
   const underWay = new Map<string, { stopAsked: boolean }>();
   const carried = new Map<string, Promise<void>>();
   const beginning = new Set<string>();
-  /** Runs that have their hosts, or are about to. */
+  /** The IDs of the runs that hold a lease or are acquiring one. */
   const holding = new Set<string>();
   const book = openRunBook(parts);
   const { left, barred, allRuns, rawRunsOf, presented, runsOf, write, runNamed, openRun } = book;
@@ -99,7 +117,7 @@ export function createRunner(parts: RunnerParts): Runner {
       parts.leases.rival(cluster, holderOf(cluster, "", wish.action), isOver),
       keep((restsOn) => draftPlan(parts, clusterNow(cluster), wish, rawRunsOf(clusterId), restsOn)),
     ]);
-    // Whoever is at work now is why the cluster looks as it does.
+    // Report another instance's run first, because it probably explains the cluster's current state.
     return rival === null ? answer : { state: "refused", objections: [rival] };
   }
 
@@ -139,11 +157,12 @@ export function createRunner(parts: RunnerParts): Runner {
     let lease: Lease | null = null;
     holding.add(runId);
     try {
-      // First of all, so that what is read and judged now cannot be changed by another desktop before the first step.
+      // Take the lease first, so that no other Evenkeel instance can change the cluster between the checks below and
+      // the first step.
       lease = await leaseFor(kept.draft, runId, by);
       const [fresh] = await Promise.all([freshDraft(kept), refuseUnrecorded(parts.performer, kept.draft)]);
       mayAct(clusterId);
-      // Asked last of all: what came before took seconds.
+      // Check this last, because the preceding checks took several seconds.
       if (!mayStillBegin()) throw new RecoveryError("refused", sentence("recovery/no-longer-wanted"));
       const run = write(
         plan.undoes === null
@@ -169,15 +188,20 @@ export function createRunner(parts: RunnerParts): Runner {
     return { runId, operator: parts.operator, desktop: parts.desktop, action, cluster: name };
   }
 
-  /** This journal has no other writer: a run in it that is not under way here is carried out by nobody. */
+  /**
+   * Returns true if a run is in this journal and is not executing here. No other process can be executing it, because
+   * the journal has only one writer.
+   */
   function isOver(runId: string): boolean {
     return !holding.has(runId) && allRuns().some((run) => run.runId === runId);
   }
 
-  /** Throws RecoveryError where another desktop has the cluster; that a run was asked for and refused for it stays in the journal. */
+  /**
+   * Acquires the lease for a run. If that is refused, records the refused run in the journal and throws RecoveryError.
+   */
   async function leaseFor({ plan, cluster }: Draft, runId: string, by: Approval): Promise<Lease> {
     const needed = plan.steps.map(({ node }) => node);
-    // What a run left behind is no rival of its own undo.
+    // A lease left by a run must not block the undo of that same run.
     const isLeft = (other: string): boolean => other === runId || isOver(other);
     const taken = await parts.leases.take(cluster, needed, holderOf(cluster, runId, plan.action), isLeft);
     if (!("refused" in taken)) return taken;
@@ -210,7 +234,7 @@ export function createRunner(parts: RunnerParts): Runner {
     );
   }
 
-  /** `work` never throws. */
+  /** Executes `work` for a run, then releases the lease. `work` must not throw. */
   async function carryOut(
     { runId, clusterId }: RunRecord,
     lease: Lease,
@@ -245,7 +269,10 @@ export function createRunner(parts: RunnerParts): Runner {
     await carryOut(run, lease, (live) => takeBackLeft(parts, live, { cluster, lease }, at));
   }
 
-  /** Its hosts may have got other logins since a plan was read; planned with these, the plan comes out different and is refused. */
+  /**
+   * Returns the cluster's current configuration. If its logins changed after a plan was reviewed, replanning gives a
+   * different plan, which is refused.
+   */
   function clusterNow({ clusterId, name }: Cluster): Cluster {
     const now = parts.clusterOf(clusterId);
     if (now === null) throw new RecoveryError("not-found", sentence("recovery/cluster-gone", { name }));
@@ -290,7 +317,7 @@ export function createRunner(parts: RunnerParts): Runner {
       if (asked === undefined || run.state === "verifying")
         throw new RecoveryError("refused", sentence("recovery/nothing-to-stop"));
       if (asked.stopAsked) return presented(run);
-      // Before the disk: a journal that cannot be written must not keep a person from stopping.
+      // Set the flag before writing, so that an unwritable journal cannot prevent the operator from stopping the run.
       asked.stopAsked = true;
       return write({ ...run, acts: [...run.acts, act(parts, "stop-asked", "")] });
     },

@@ -17,7 +17,7 @@ const figureHeads = [
 
 type Cells = readonly (string | number)[];
 
-/** Incidents, findings and work of the period, a line each, for a spreadsheet; of one cluster or of several. */
+/** Formats the period's incidents, findings and recoveries as CSV, one per row, for one or more clusters. */
 export function reportAsCsv(reports: readonly Report[], catalogue: Catalogue, unread: readonly string[] = []): string {
   const rows = [
     ...reports.flatMap((report) => rowsOf(report, catalogue).map((row) => [report.assessment.name, ...row])),
@@ -35,8 +35,9 @@ export function reportAsCsv(reports: readonly Report[], catalogue: Catalogue, un
 }
 
 /**
- * The tables of servers and hosts, a line a figure, so that clusters of all engines fit the same columns. Numbers are as they were read: bytes,
- * milliseconds, ratios from 0 to 1. One that is not there is an empty cell with the reason beside it.
+ * Formats server and host metrics as CSV with one metric per row, so that all engines share the same columns. Values
+ * are unformatted: bytes, milliseconds, and ratios from 0 to 1. A missing value is an empty cell, with the reason in
+ * the last column.
  */
 export function figuresAsCsv(reports: readonly Report[], catalogue: Catalogue, unread: readonly string[] = []): string {
   const rows = [
@@ -72,11 +73,13 @@ function tableOf(headCodes: readonly string[], rows: readonly Cells[], catalogue
 
 export function formatCsv(rows: readonly Cells[]): string {
   const lines = rows.map((cells) => cells.map(cell).join(","));
-  // Spreadsheets take a file for UTF-8 by its mark alone.
+  // Start with a byte order mark, which spreadsheets need to detect UTF-8.
   return `\uFEFF${lines.join("\r\n")}\r\n`;
 }
 
-/** With the times in which nobody looked: a table without a line would say that nothing happened. */
+/**
+ * Builds a report's rows. Unmonitored periods are included, because omitting them would suggest that nothing happened.
+ */
 function rowsOf(report: Report, catalogue: Catalogue): readonly (readonly string[])[] {
   const { incidents, between, others } = frontOf(report, catalogue);
   const { tell, at, length } = wordsFor(report, catalogue);
@@ -99,7 +102,10 @@ function rowsOf(report: Report, catalogue: Catalogue): readonly (readonly string
   return [...found, ...between.map(({ since, what }) => ["", since, "", "", what, ""])];
 }
 
-/** A text that begins like a formula would be run by the spreadsheet. */
+/**
+ * Quotes a CSV cell. Text that starts like a formula is prefixed with an apostrophe so that spreadsheets do not
+ * evaluate it.
+ */
 function cell(text: string | number): string {
   if (typeof text === "number") return String(text);
   const safe = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text;

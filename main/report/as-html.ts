@@ -15,7 +15,10 @@ import { frontAsHtml, restAsHtml } from "./front-as-html";
 import { documentOf, escape, marks, pageOf, type Page } from "./html-page";
 import { drawBalance, drawStates, drawTopology } from "./pictures";
 
-/** The report for people: one printable file that fetches nothing and runs nothing. Paper cannot be unfolded, so there the evidence is open. */
+/**
+ * Renders the full report as one printable HTML file without scripts or external resources. If `isOnPaper` is set, the
+ * collapsible evidence sections are expanded.
+ */
 export function reportAsHtml(report: Report, catalogue: Catalogue, isOnPaper = false): string {
   const page = pageOf(report, catalogue);
   const { assessment } = report;
@@ -60,7 +63,7 @@ export function reportAsHtml(report: Report, catalogue: Catalogue, isOnPaper = f
   ]);
 }
 
-/** The default PDF: a few pages without commands, raw responses or tables of every metric. */
+/** Renders the summary used for the default PDF: a few pages without commands, raw responses or full metric tables. */
 export function summaryAsHtml(report: Report, catalogue: Catalogue): string {
   const page = pageOf(report, catalogue);
   const front = frontOf(report, catalogue);
@@ -111,7 +114,7 @@ function note(page: Page, code: string): string {
   return `<p>${page.word(code)}</p>`;
 }
 
-/** What could not be read of the journal stands before what could. */
+/** Renders the recovery runs, preceded by a warning if part of the journal could not be read. */
 function runs(page: Page): string {
   const { runs: all, journalProblem } = page.report;
   const problem = journalProblem === null ? "" : `<p class="missing">${page.said(journalProblem)}</p>`;
@@ -149,7 +152,10 @@ function ifGone({ report, said, word }: Page): string {
   return rows.length === 0 ? "" : `<h3>${word("report/if-gone")}</h3><table><tbody>${rows.join("")}</tbody></table>`;
 }
 
-/** Cells of one table. Why a value is missing is told once below it: a host that is not reached gives the same reason for every cell. */
+/**
+ * Creates the cell renderer for one table. Reasons for missing values become shared footnotes, because an unreachable
+ * host has the same reason in every cell.
+ */
 function cellsOf(page: Page): { readonly cell: (figure: Figure) => string; readonly notes: () => string } {
   const reasons: string[] = [];
   const cell = (figure: Figure): string => {
@@ -166,7 +172,7 @@ function cellsOf(page: Page): { readonly cell: (figure: Figure) => string; reado
   return { cell, notes };
 }
 
-/** More columns than this run off a page; the rest stand below, beside the same names. */
+/** The maximum number of columns that fit on a page. Wider tables are split, and the row names are repeated. */
 const mostColumns = 9;
 
 function figureTable(
@@ -209,7 +215,7 @@ function factTable(page: Page, table: FactTable): string {
   return `<h3>${page.word(table.name)}</h3>${incomplete}<table><thead><tr><th></th>${heads}</tr></thead><tbody>${rows.join("")}</tbody></table>${notes()}`;
 }
 
-/** The summary draws the measures that are out of balance, or else the first ones. */
+/** Renders the balance charts. The summary shows only two, with skewed measures first. */
 function balances(page: Page, isSummary: boolean): string {
   const all = page.report.assessment.balances;
   const uneven = all.filter(({ verdict }) => verdict === "skewed");
@@ -227,7 +233,7 @@ function shares(page: Page, one: Balance): string {
 
 const maxSummaryRows = 10;
 
-/** One line per check, and the tables that describe replicas. */
+/** Renders the replica tables and one line per consistency check. */
 function summarizeConsistency(page: Page): string {
   const { witnesses, tables } = page.report.assessment.consistency;
   const checks = witnesses.map(

@@ -3,7 +3,7 @@ import type { Catalogue, Code } from "../../contract/i18n/message";
 import { visible } from "../../contract/logic/visible";
 import { frontOf, type Row } from "./front";
 
-/** The first page as Markdown, for a ticket, a wiki or a chat. */
+/** Formats the report's summary page as Markdown, for a ticket, wiki or chat. */
 export function reportAsMarkdown(report: Report, catalogue: Catalogue): string {
   const front = frontOf(report, catalogue);
   const { period, answer, notes, incidents, between, others, changes, now, risks, decisions } = front;
@@ -33,7 +33,7 @@ export function reportAsMarkdown(report: Report, catalogue: Catalogue): string {
   ].join("\n\n")}\n`;
 }
 
-/** What a host calls itself is no markup, and ends no line. */
+/** Escapes Markdown syntax and removes newlines, because the text may contain untrusted names from hosts. */
 export function text(said: string): string {
   return visible(said)
     .replaceAll("\n", " ")

@@ -14,10 +14,10 @@ import { assessStatusNow } from "../../contract/logic/verdicts";
 export interface ReportParts {
   readonly cluster: Cluster;
   readonly assessment: Assessment;
-  /** Of the time the report is about. */
+  /** The event history of the report period. */
   readonly past: Past;
   readonly changes: Report["changes"];
-  /** Of the same time. */
+  /** The notification mutes that were active in the report period. */
   readonly mutes: readonly Mute[];
   readonly runs: readonly RunRecord[];
   readonly journalHead: string;
@@ -29,7 +29,7 @@ export interface ReportParts {
   readonly language: Language;
 }
 
-/** Pure. Everything a report says, as data, with secrets taken out of all that hosts answered, wherever it is quoted. */
+/** Builds the report's data. Secrets are redacted from all host output that the report includes. */
 export function buildReport(parts: ReportParts): Report {
   const { nodes } = parts.assessment;
   const silent = nodes.filter(({ reachability }) => reachability.state !== "reachable").map(({ node }) => node);
@@ -56,7 +56,10 @@ export function buildReport(parts: ReportParts): Report {
   };
 }
 
-/** The answers in a report are those of now, and have the same ids as those of a past finding. */
+/**
+ * Removes evidence references from past findings. The report contains only current evidence, which has the same IDs and
+ * would be mistaken for theirs.
+ */
 function withoutEvidence(past: Past): Past {
   const episodes = past.episodes.map((one) =>
     one.told.kind === "finding"

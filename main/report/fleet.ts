@@ -11,7 +11,7 @@ import { documentOf, escape, marks, pageOf } from "./html-page";
 import { reportAsJson } from "./as-json";
 import { reportAsMarkdown, text } from "./as-markdown";
 
-/** The first page of several clusters: one answer, and a line for each, the worst first. */
+/** The summary page of a multi-cluster report: an overall conclusion and one row per cluster, most severe first. */
 interface FleetFront {
   readonly title: string;
   readonly level: Level;
@@ -49,7 +49,10 @@ function fleetFront(reports: readonly Report[], catalogue: Catalogue, unread: re
   };
 }
 
-/** Each cluster's own first page follows; its facts and evidence stand in a report of its own. `unread` names those of which there is none. */
+/**
+ * Renders the multi-cluster summary, followed by each cluster's summary page without details or evidence. `unread`
+ * lists the clusters that have no data yet.
+ */
 export function fleetAsHtml(reports: readonly Report[], catalogue: Catalogue, unread: readonly string[]): string {
   const { title, level, answer, rows } = fleetFront(reports, catalogue, unread);
   const lines = rows.map(
@@ -74,7 +77,7 @@ export function fleetAsMarkdown(reports: readonly Report[], catalogue: Catalogue
   ].join("\n");
 }
 
-/** Each as it would stand alone, with its own digest. */
+/** Formats several reports as one JSON document. Each report has its own digest, as in a single-cluster export. */
 export function fleetAsJson(reports: readonly object[], unread: readonly string[]): string {
   return `{"reports":[${reports.map((one) => reportAsJson(one).trimEnd()).join(",")}],"unread":${JSON.stringify(unread)}}\n`;
 }

@@ -5,14 +5,18 @@ import { escape, marks, type Page } from "./html-page";
 import type { ToDo } from "./outlook";
 import { drawTimeline } from "./pictures";
 
-/** More incidents than this are no first page; the CSV has them all. */
+/** The maximum number of rows per list on the summary page. The CSV export contains all of them. */
 const mostRows = 8;
 
-/** The first page, for who reads nothing else: how it was, what happened and was done, how it is, what may come, what is to be decided. */
+/**
+ * Renders the summary page: the period's health, incidents and recoveries, the current state, risks and pending
+ * decisions.
+ */
 export function frontAsHtml(page: Page, front: Front): string {
   const { assessment, levelNow } = page.report;
   const verdict = (of: Level, said: string): string => `<p class="verdict ${of}"><span>${marks[of]}</span> ${said}</p>`;
-  // A level that is only the worst of what could be told must not be read without what could not.
+  // Show the number of unknown checks next to the health level, because the level covers only the checks that could be
+  // evaluated.
   const doubts = sentence("assess/unknowns", { count: assessment.unknowns });
   const unknowns = assessment.unknowns === 0 ? "" : ` ${verdict("unknown", page.said(doubts))}`;
   return `<header><p class="kind">${page.word("report/title")}</p><h1>${escape(assessment.name)}</h1>
@@ -25,7 +29,7 @@ ${(["balance", "consistency"] as const).map((aspect) => `<p class="aspect ${fron
 <p class="small">${escape(front.made)}</p>${front.caveats.map((one) => `<p class="missing">${escape(one)}</p>`).join("")}</header>`;
 }
 
-/** What else the time had, and what is other than before: the first of the facts. */
+/** Renders the first sections after the summary: other findings in the period, and changes since the last report. */
 export function restAsHtml(page: Page, front: Front): string {
   return happened(page, "report/others", front.others) + changed(front);
 }

@@ -17,14 +17,14 @@ export interface FrontWords {
   readonly said: (one: Sentence) => string;
   readonly tell: (code: Code, facts?: Readonly<Record<string, Fact>>) => string;
   readonly finding: (finding: Finding) => string;
-  /** Empty where there is none. */
+  /** Returns a finding's remedy, or an empty string if it has none. */
   readonly remedy: (finding: Finding) => string;
   readonly act: (run: Pick<RunRecord, "action" | "target">) => string;
   readonly at: (atMs: number) => string;
   readonly length: (lengthMs: number) => string;
 }
 
-/** Pure. */
+/** Creates the text formatters for a report's language. */
 export function wordsFor({ language }: Report, catalogue: Catalogue): FrontWords {
   const has = (code: string): boolean => wordsOf(catalogue, code) !== undefined;
   const said = (one: Sentence): string => say(catalogue, language, one);
@@ -45,12 +45,12 @@ export function wordsFor({ language }: Report, catalogue: Catalogue): FrontWords
   };
 }
 
-/** Pure. What was seen at all lasted for a second. */
+/** Formats a duration, rounding anything shorter than one second up to one second. */
 export function lengthOf(lengthMs: number, language: Language): string {
   return formatUnit(Math.max(1_000, lengthMs), "duration", language);
 }
 
-/** Pure. A reason that nobody gave. */
+/** Returns a dash if no reason was given. */
 export function orDash(reason: string): string {
   return reason === "" ? "—" : reason;
 }

@@ -7,28 +7,28 @@ import { judgeBalance, judgeConsistency, type Verdict } from "../../contract/log
 import { orDash, wordsFor, type FrontWords } from "./front-words";
 import { decisionsIn, risksIn, type ToDo } from "./outlook";
 
-/** What the first page says, in plain text: every format that people read is made of it. */
+/** The plain-text content of a report's summary page. All human-readable formats are rendered from it. */
 export interface Front {
   readonly period: string;
   readonly level: Level;
   readonly answer: string;
-  /** How much was watched, and what keeps the answer from being whole. */
+  /** Notes on availability, monitoring coverage and gaps in the data. */
   readonly notes: readonly string[];
   readonly incidents: readonly Row[];
-  /** Who took over and what people did outside of them. */
+  /** Leader changes and recoveries that took place outside incidents. */
   readonly between: readonly Pick<Row, "since" | "what">[];
   readonly others: readonly Row[];
-  /** What is other than in the last report; null where there was none. */
+  /** Changes since the last report. Null if there is no earlier report. */
   readonly changes: { readonly title: string; readonly lines: readonly string[] } | null;
   readonly now: string;
   readonly balance: Conclusion;
   readonly consistency: Conclusion;
-  /** What may come next. */
+  /** The impact of possible further failures. */
   readonly risks: readonly string[];
   readonly decisions: readonly ToDo[];
-  /** When, by whom and from which reading. */
+  /** States when and by whom the report was generated, and when the cluster was polled. */
   readonly made: string;
-  /** Why what is said of now may not be so. */
+  /** Warnings that the current state may be stale or incomplete. */
   readonly caveats: readonly string[];
 }
 
@@ -43,7 +43,7 @@ export interface Row {
   readonly lengthMs: number;
   readonly length: string;
   readonly what: string;
-  /** What followed, who took over, what people did. */
+  /** Detail lines: consequences, leader changes and recoveries. */
   readonly more: readonly string[];
 }
 
@@ -51,13 +51,13 @@ const mostFollowed = 3;
 const mostMutes = 3;
 const mostGaps = 5;
 
-/** Pure. */
+/** Builds the summary page of a report. */
 export function frontOf(report: Report, catalogue: Catalogue): Front {
   const { period } = report;
   const words = wordsFor(report, catalogue);
   const { tell } = words;
   const found = period.others.map((one) => foundRow(words, one));
-  // What may have been an outage belongs on the first page.
+  // Unconfirmed findings are listed with the incidents, because they may have been outages.
   const happened = [
     ...period.incidents.map((one) => incidentRow(words, period, one)),
     ...(period.planned ?? []).map((one) => plannedRow(words, period, one)),
@@ -115,7 +115,7 @@ export function sumCriticalMs(outages: readonly Incident[]): number {
   return outages.reduce((sum, one) => sum + one.criticalMs, 0);
 }
 
-/** Availability and time to recovery. */
+/** Describes the availability and the time to recovery. */
 function figuresOf(words: FrontWords, period: Period): readonly string[] {
   const { incidents, levelMs, fearedMs, watchedMs, fromMs, untilMs } = period;
   if (watchedMs === 0) return [];
@@ -126,7 +126,7 @@ function figuresOf(words: FrontWords, period: Period): readonly string[] {
   ];
 }
 
-/** What the figures do not cover, and when nobody was to be called. */
+/** Describes the periods that were unmonitored, unknown or muted. */
 function gapsOf({ tell, said, length }: FrontWords, { period, mutes, pastProblem }: Report): readonly string[] {
   const { levelMs, watchedMs, unwatched } = period;
   const atMost = (most: number, lines: readonly string[]): readonly string[] =>
@@ -177,7 +177,7 @@ function unknownAnswer(period: Period): Code {
   return isMostlyUnwatched(period) ? "report/answer.partly" : "report/answer.unknown";
 }
 
-/** How long it took until all was well, of the incidents whose end was seen. */
+/** Describes the time to recovery, counting only incidents whose end was observed. */
 function recoveryTime({ tell, length }: FrontWords, incidents: readonly Incident[]): readonly string[] {
   const over = incidents.filter(({ end }) => end === "over").map(({ fromMs, untilMs }) => untilMs - fromMs);
   if (over.length === 0) return [];
@@ -220,7 +220,10 @@ function deedsIn(words: FrontWords, { takeovers, runs }: Period["between"]): Fro
     .map(({ atMs, text }) => ({ since: at(atMs), what: text }));
 }
 
-/** The length is the time that the cluster was critical, as in the summary and the receipt. One that began before the period keeps its whole length. */
+/**
+ * Returns an outage's start and duration. The duration is the time spent critical, as in the summary and the run
+ * receipt, or the full length if the outage started before the period.
+ */
 function measureOutage(
   words: FrontWords,
   period: Period,
@@ -231,7 +234,7 @@ function measureOutage(
   return { since: words.at(outage.fromMs), lengthMs, length };
 }
 
-/** The run and the role change are listed with the other planned work. */
+/** Builds the row for a planned outage. Its run and leader change are listed separately with the other operations. */
 function plannedRow(words: FrontWords, period: Period, outage: Incident): Row {
   const run = outage.runs.findLast(({ approvedAt, state }) => approvedAt <= outage.fromMs && state === "done");
   const what = words.tell("report/planned-row", { act: run === undefined ? "" : words.act(run) });
@@ -264,14 +267,14 @@ function foundRow(words: FrontWords, one: Period["others"][number]): Row {
   };
 }
 
-/** What nobody saw end is not said to be over. */
+/** Formats an event's duration. The event is described as finished only if its end was observed. */
 function ended({ tell, length }: FrontWords, one: Pick<Incident, "fromMs" | "untilMs" | "end">): string {
   const facts = { length: length(one.untilMs - one.fromMs) };
   if (one.end === "over") return tell("report/length.over", facts);
   return tell(one.end === "lasts" ? "report/length.lasts" : "report/length.unwatched", facts);
 }
 
-/** Never rounded up: 99.996 % is not all of it. */
+/** Formats a percentage, rounding down so that 99.996% is not shown as 100%. */
 function share(part: number, whole: number): string {
   return `${Math.floor((Math.max(0, part) / Math.max(1, whole)) * 10_000) / 100} %`;
 }

@@ -16,7 +16,7 @@ export const marks: Readonly<Record<Level, string>> = {
   unknown: "?",
 };
 
-/** One file that fetches nothing and runs nothing. */
+/** Wraps the body in a self-contained HTML document that allows no scripts or external resources. */
 export function documentOf(language: Language, title: string, body: string): string {
   return `<!doctype html>
 <html lang="${language}"><head><meta charset="utf-8">
@@ -32,7 +32,7 @@ export interface Page {
   readonly word: (code: string) => string;
   readonly said: (sentence: Sentence) => string;
   readonly figure: (figure: Figure) => string;
-  /** Empty where there is nothing of the kind to say. */
+  /** Returns the requested part of a finding's text, or an empty string if the finding has no such part. */
   readonly finding: (finding: Finding, part?: "title" | "meaning" | "remedy") => string;
 }
 
@@ -59,7 +59,7 @@ export function pageOf(report: Report, catalogue: Catalogue): Page {
   };
 }
 
-/** Everything a host said is text: no character of it may become markup or hide. */
+/** Escapes HTML syntax and makes invisible characters visible, because text from hosts is untrusted. */
 export function escape(text: string): string {
   return visible(text).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }

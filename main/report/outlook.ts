@@ -12,7 +12,9 @@ export interface ToDo {
 const mostRisks = 4;
 const mostDecisions = 5;
 
-/** Pure. What the stop of one more server would mean, the worst first; what is not known is no safety. */
+/**
+ * Lists the impact of losing one more server, most severe first. Missing or stale data is reported as an unknown risk.
+ */
 export function risksIn(words: FrontWords, { assessment, isStale, levelNow }: Report): readonly string[] {
   const { tell, said } = words;
   const { ifGone, tolerances } = assessment;
@@ -31,7 +33,9 @@ export function risksIn(words: FrontWords, { assessment, isStale, levelNow }: Re
   return [tell(levelNow === "critical" ? "report/risk-now" : "report/risk-none")];
 }
 
-/** Pure. What is found now and what answers it; and recoveries whose outcome nobody knows yet. */
+/**
+ * Lists the pending decisions: unfinished or in-doubt recoveries, and current findings with their suggested actions.
+ */
 export function decisionsIn(words: FrontWords, { assessment, runs, isStale }: Report): readonly ToDo[] {
   const { tell, finding, act, remedy } = words;
   const { findings, recoveries } = assessment;
@@ -42,7 +46,8 @@ export function decisionsIn(words: FrontWords, { assessment, runs, isStale }: Re
       toDo: tell(run.state === "in-doubt" ? "report/decide-doubt" : "report/decide-running"),
     }));
   const found = worstFirst(findings).map((one): ToDo => {
-    // To start the old primary would be bad advice beside a failover, and on old readings.
+    // Suggest no action while a recovery is open or the data is stale. For example, starting the old primary during a
+    // failover would be harmful.
     if (isStale || open.length > 0) return { what: finding(one), toDo: "" };
     const possible = actsFor(one, findings, recoveries).find(
       ({ objections, target }) => objections.length === 0 && target !== null,
@@ -53,7 +58,7 @@ export function decisionsIn(words: FrontWords, { assessment, runs, isStale }: Re
         : tell("report/decide-act", { act: act({ action: possible.action, target: possible.target }) });
     return { what: finding(one), toDo };
   });
-  // An imbalance that is no finding still has a recovery to decide on.
+  // An imbalance can have a suggested recovery even if it did not raise a finding.
   const { headline, action } = judgeBalance(assessment);
   const uneven =
     isStale || open.length > 0 || action === null || "level" in headline

@@ -21,12 +21,12 @@ const maxBoxes = 24;
 
 const round = (value: number): string => value.toFixed(1);
 
-/** The health of the cluster over the period. The thin line shows where it was not watched. */
+/** Draws the cluster's health over the period. Unmonitored time appears as a thin line. */
 export function drawTimeline({ report, word }: Page): string {
   const { fromMs, untilMs, levels = [], planned = [] } = report.period;
   if (untilMs <= fromMs || levels.length === 0) return "";
   const x = (atMs: number): number => Math.min(width, Math.max(0, ((atMs - fromMs) / (untilMs - fromMs)) * width));
-  // A short outage in a long period must stay visible.
+  // Apply a minimum width so that a short outage stays visible in a long period.
   const drawSpan = (span: Stretch, colour: string, minWidth: number): string =>
     `<rect x="${round(Math.min(width - minWidth, x(span.fromMs)))}" width="${round(Math.max(minWidth, x(span.untilMs) - x(span.fromMs)))}" height="16" fill="${colour}"/>`;
   const used = (["ok", "watch", "unknown", "degraded", "critical"] as const).filter((level) =>
@@ -43,7 +43,7 @@ export function drawTimeline({ report, word }: Page): string {
   return `<svg viewBox="0 0 ${width} 32" role="img" aria-label="${word("report/timeline")}"><rect y="7.5" width="${width}" height="1" fill="#8796a5"/>${spans.join("")}${planned.map((span) => drawSpan(span, plannedColour, 2)).join("")}<text y="29">${time(fromMs)}</text><text x="${width}" y="29" text-anchor="end">${time(untilMs)}</text></svg><p class="small">${key.join(" &emsp;")}</p>`;
 }
 
-/** Each group of servers as a row of boxes: the sources first, then their replicas with the state of each link. */
+/** Draws each server group as a row of boxes: replication sources first, then replicas with their replication state. */
 export function drawTopology(page: Page): string {
   const { assessment } = page.report;
   const members = new Map(assessment.members.map((one) => [one.member, one]));
@@ -80,7 +80,10 @@ export function drawTopology(page: Page): string {
   return rows.join("");
 }
 
-/** Horizontal bars against the mean and the allowed range. Of many servers, those farthest from the mean. */
+/**
+ * Draws horizontal bars with the mean and the allowed range. If there are too many servers, only those farthest from
+ * the mean are shown.
+ */
 export function drawBalance(page: Page, balance: Balance): string {
   const { language } = page.report;
   const limits = computeLimits(balance);
@@ -124,7 +127,7 @@ export function drawBalance(page: Page, balance: Balance): string {
   return `<figure><h3>${page.word(balance.measure)}</h3><svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${page.word(balance.measure)}">${range}${rows.join("")}${mean}</svg><p class="small">${notes.map(page.said).join(" ")}</p></figure>`;
 }
 
-/** The counts of partitions or blocks by state. */
+/** Draws the number of partitions or blocks in each state. */
 export function drawStates(page: Page): string {
   return (page.report.assessment.consistency.states ?? [])
     .map(({ of, counts }) => {

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import type { Report } from "../../contract/model/report";
 
-/** Accounts that every installation has tell nothing of whose it is. */
+/** Standard account names are not anonymised, because they do not identify an installation. */
 const common = new Set([
   "root",
   "postgres",
@@ -14,7 +14,7 @@ const common = new Set([
   "etcd",
   "default",
 ]);
-/** What stands in these is the program's own word, whatever a host is called. */
+/** Fields that hold Evenkeel's own identifiers. They are never anonymised, even if a value matches a host name. */
 const ownWords = new Set([
   "code",
   "kind",
@@ -34,12 +34,12 @@ const ownWords = new Set([
 const messageCode = /^[a-z][a-z-]*\/[\w.-]+$/;
 
 /**
- * Pure. Reports with other names for clusters, their hosts, members, addresses and people, so that they can be shown to strangers; one name stands
- * for one thing throughout. What databases, topics, keys and statements are called stays: it is what a report is about.
+ * Anonymises reports for sharing by consistently replacing the names of clusters, hosts, members and users, and IP
+ * addresses. Database names, topics, keys and statements are kept because the report would be useless without them.
  */
 export function withNamesReplaced(reports: readonly Report[]): Report[] {
   const replaced = namesOf(reports);
-  // The longest first: one name may be the beginning of another.
+  // Match longer names first, because one name may be a prefix of another.
   const written = [...replaced.keys()]
     .sort((one, other) => other.length - one.length)
     .map((name) => name.replace(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`));
@@ -74,7 +74,7 @@ function namesOf(reports: readonly Report[]): ReadonlyMap<string, string> {
   };
   add("host", ({ cluster }) => cluster.nodes.map(({ node }) => node));
   add("member", ({ cluster, changes }) => [...cluster.members.map(({ member }) => member), ...(changes?.left ?? [])]);
-  // Who led may have left since.
+  // A former leader may no longer be a member of the cluster.
   add("former-member", ({ period }) =>
     [...period.incidents, ...(period.planned ?? []), period.between]
       .flatMap(({ takeovers }) => takeovers)
@@ -82,7 +82,7 @@ function namesOf(reports: readonly Report[]): ReadonlyMap<string, string> {
   );
   add("former-host", ({ runs }) => runs.flatMap(({ steps }) => steps.map(({ step }) => step.node)));
   add("hostname", (report) => loginsIn(report).map(({ host }) => host));
-  // Of `db1.prod.example.com` what others of its hosts have too.
+  // Also replace the domain, such as `prod.example.com` in `db1.prod.example.com`, because other hosts share it.
   add("domain", (report) => loginsIn(report).map(({ host }) => /^[^.]+\.(.+\..+)$/.exec(host)?.[1]));
   add("cluster", ({ cluster }) => [cluster.name]);
   add("former-cluster", ({ runs }) => runs.map(({ clusterName }) => clusterName));
@@ -94,7 +94,9 @@ function namesOf(reports: readonly Report[]): ReadonlyMap<string, string> {
   return replaced;
 }
 
-/** As they were given, and as ssh_config made them for a run: `ops@bastion:22 > root@db1.example.com:22`. */
+/**
+ * Lists the configured logins and the SSH routes recorded in runs, such as `ops@bastion:22 > root@db1.example.com:22`.
+ */
 function loginsIn({ cluster, runs }: Report): readonly { readonly host: string; readonly user?: string | undefined }[] {
   const logins = cluster.nodes.map(({ login }) => login);
   const hops = [

@@ -2,10 +2,13 @@ import type { Assessment } from "../../contract/model/assessment";
 import type { Report, Reported } from "../../contract/model/report";
 import { sentence, type Sentence } from "../../contract/i18n/message";
 
-/** Whoever saves a report in three formats has made one. */
+/** Exports within this interval count as one report, for example the same report saved in several formats. */
 const oneSittingMs = 15 * 60_000;
 
-/** The report before this one; null where there was none. One that a clock set back puts into the future tells no time. */
+/**
+ * Returns the cluster's previous report, or null if there is none. Reports dated in the future because of a clock
+ * change are ignored.
+ */
 export function lastReport(kept: readonly Reported[], clusterId: string, nowMs: number): Reported | null {
   return (
     kept
@@ -15,13 +18,13 @@ export function lastReport(kept: readonly Reported[], clusterId: string, nowMs: 
   );
 }
 
-/** Two of each cluster are kept: this one, and the last one before it. */
+/** Adds a report to the saved list. Only this report and the previous one are retained per cluster. */
 export function withReport(kept: readonly Reported[], now: Reported): Reported[] {
   const last = lastReport(kept, now.clusterId, now.untilMs);
   return [...kept.filter(({ clusterId }) => clusterId !== now.clusterId), ...(last === null ? [] : [last]), now];
 }
 
-/** Pure. */
+/** Extracts the values that the next report compares to detect changes. */
 export function reportedOf({ clusterId, members, tolerances }: Assessment, untilMs: number): Reported {
   return {
     clusterId,
@@ -36,7 +39,7 @@ export function reportedOf({ clusterId, members, tolerances }: Assessment, until
   };
 }
 
-/** Pure. What could not be read then or now has not changed, as far as anybody knows. */
+/** Lists the changes between two reports. A value that is unknown in either report does not count as a change. */
 export function changesSince(last: Reported, now: Reported): NonNullable<Report["changes"]> {
   const names = ({ members }: Reported): readonly string[] => members.map(({ member }) => member);
   const [before, after] = [new Set(names(last)), new Set(names(now))];
@@ -48,7 +51,7 @@ export function changesSince(last: Reported, now: Reported): NonNullable<Report[
   };
 }
 
-/** An upgrade of ten servers is one change. */
+/** Describes changed values, grouping identical changes so that an upgrade of ten servers is one line. */
 function changedFigures(last: Reported, now: Reported): readonly Sentence[] {
   const changed = new Map<string, { readonly facts: Record<string, string>; readonly members: string[] }>();
   for (const { member, figures } of now.members) {

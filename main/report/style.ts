@@ -1,4 +1,4 @@
-/** The look of a report on screen and on paper. */
+/** The report's stylesheet for screen and print. */
 export const reportStyle = `
 :root{color-scheme:light;font:14px/1.5 system-ui,"Noto Sans","Noto Sans CJK SC",sans-serif;color:#1c2733;background:#fff}
 body{max-width:68rem;margin:2.5rem auto;padding:0 1.5rem}

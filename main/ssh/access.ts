@@ -3,124 +3,150 @@ import type { Login } from "../../contract/model/inventory";
 import type { Sentence } from "../../contract/i18n/message";
 import type { ResolvedLogin } from "./config/resolved-login";
 
-/** A command as an argument list. It is quoted in one place (`quote.ts`), never glued together. */
+/** A command as an argument list. Arguments are quoted only in `quote.ts`, and never joined by string concatenation. */
 export interface Command {
   readonly argv: readonly [string, ...string[]];
   readonly stdin?: string;
-  /** Run as this account through `sudo -n -u`; left out, the login's own. Root logins use `runuser -u`. */
+  /** The account to run as, through `sudo -n -u` (or `runuser -u` for a root login). Defaults to the login account. */
   readonly runAs?: string;
-  /** For `run`: the command is not run; the exit code is 0 if sudo would allow it. Asks for the sudo password if necessary. */
+  /**
+   * If set, `run` does not execute the command and only checks it: the exit code is 0 if sudo would allow it. Prompts
+   * for the sudo password if necessary.
+   */
   readonly checksPermissionOnly?: true;
 }
 
 export interface Limits {
-  /** Everything from the call to the last byte. The link is given up, not only the wait, when it is silent that long. */
+  /**
+   * The timeout from the call to the last byte of output. If the connection is unresponsive for that long, it is closed
+   * as well.
+   */
   readonly deadlineMs: number;
-  /** Bytes kept of stdout and of stderr each; the rest is counted and dropped. */
+  /** The maximum bytes to retain from each of stdout and stderr. Further output is counted and discarded. */
   readonly maxBytes: number;
 }
 
 /**
- * How a command ended, as the node's shell told it (`exited`, `killed`, `start-failed`), or why no end was seen: the outcome is then
- * unknown, never failure or success.
+ * How a command ended according to the node's shell (`exited`, `killed`, `start-failed`), or the reason that no exit
+ * status was received. In the latter case the outcome is unknown and must not be treated as success or failure.
  */
 export type Ending =
   | { readonly kind: "exited"; readonly code: number }
-  /** The signal's name without SIG. A program that exits with 128 and a signal's number by itself looks the same. */
+  /**
+   * The signal name, without the SIG prefix. This cannot be distinguished from a program that exits with 128 plus a
+   * signal number.
+   */
   | { readonly kind: "killed"; readonly signal: string }
-  /** 126: not executable, 127: not found. */
+  /** Exit code 126 means not executable, and 127 means not found. */
   | { readonly kind: "start-failed"; readonly code: 126 | 127 }
-  /** The deadline passed first. On the node it may still run. */
+  /** The timeout expired. The command may still be running on the node. */
   | { readonly kind: "timed-out" }
-  /** It said far more than may be kept and was stopped. */
+  /** The command was stopped because its output far exceeded the limit. */
   | { readonly kind: "truncated" }
-  /** The link went. */
+  /** The connection was lost. */
   | { readonly kind: "lost" }
-  /** The node closed the channel without the end mark: something cut the shell short, whatever exit code it gave. */
+  /** The node closed the channel without the end marker, so the shell was interrupted, regardless of its exit code. */
   | { readonly kind: "no-frame" };
 
 export interface Output {
   readonly stdout: string;
   readonly stderr: string;
   readonly ending: Ending;
-  /** Bytes dropped beyond the cap. */
+  /** The number of output bytes discarded beyond the limit. */
   readonly droppedBytes: number;
-  /** Desktop wall clock, milliseconds since the Unix epoch, when the answer was whole. */
+  /** The local wall-clock time at which the response was complete, in milliseconds since the Unix epoch. */
   readonly takenAt: number;
   readonly tookMs: number;
 }
 
-/** What the node says of a command that was to be run there once. Each is evidence; only `unseen` is none. */
+/** The state of a run-once command, as reported by its node. Every state except `unseen` is evidence from the node. */
 export type DurableState =
-  /** Nobody ever began it on this node. */
+  /** The node has no record of the command. */
   | { readonly kind: "none" }
-  /** Begun, and not yet at the point from which it counts as started. */
+  /** The node has claimed the command's ID, but the command has not started yet. */
   | { readonly kind: "claimed" }
-  /** Nothing was run and nothing will be. */
+  /** The command did not run and never will. */
   | { readonly kind: "refused"; readonly error: Error }
-  /** It runs. Without its keeper its exit code will never be known. */
+  /**
+   * The command is running. If `hasKeeper` is false, its supervisor process has died and its exit code will never be
+   * known.
+   */
   | { readonly kind: "alive"; readonly hasKeeper: boolean }
-  /** It was started and is gone without an exit code: what it did is unknown. */
+  /** The command started and disappeared without an exit code, so its outcome is unknown. */
   | { readonly kind: "dead"; readonly isRebooted: boolean; readonly output: string }
   | {
       readonly kind: "done";
       readonly ending: Ending & { kind: "exited" | "killed" | "start-failed" };
-      /** Who ended it: itself, its deadline, or a person. The last two are told only when nothing of it was left. */
+      /**
+       * What ended the command: its own exit, its timeout, or a cancellation. The last two are reported only once all
+       * its processes have exited.
+       */
       readonly by: "itself" | "deadline" | "cancel";
-      /** Stdout and stderr as they came, up to the cap. */
+      /** The interleaved stdout and stderr, up to the size limit. */
       readonly output: string;
-      /** Bytes beyond the cap; null while a process it left behind holds its output open. */
+      /**
+       * The number of bytes discarded beyond the limit. Null while a leftover child process still has the output open.
+       */
       readonly droppedBytes: number | null;
-      /** Its host was started anew since it began. */
+      /** Set if the host has rebooted since the command started. */
       readonly isRebooted?: true;
     }
-  /** Asked for, and the answer was not seen. */
+  /** The request was sent, but no response was received. */
   | { readonly kind: "unseen" };
 
 /**
- * Which run may change a host now, whatever account and cluster. `take` has it where nobody else does, `keep` renews what is still held, and
- * `end` gives it back. It ends by itself when it was not renewed for `livesMs`, by the host's own time.
+ * A request for a host's lease, which lets one run at a time change the host, across all accounts and clusters. `take`
+ * acquires a free lease, `keep` renews it and `end` releases it. A lease expires if it is not renewed for `livesMs`, by
+ * the host's clock.
  */
 export interface LeaseAsk {
   readonly act: "take" | "keep" | "end";
-  /** Never used for two takes: whoever lost it cannot pass for its next holder. */
+  /** Unique for each acquisition, so that a run that lost the lease cannot be mistaken for the next holder. */
   readonly id: string;
   readonly livesMs: number;
-  /** For who is refused: one word, at most 900 bytes of ASCII. */
+  /**
+   * The encoded holder details, shown to other operators who are refused. A single ASCII token of at most 900 bytes.
+   */
   readonly who: string;
 }
 
 export interface StuckProcess {
   readonly pid: number;
   readonly name: string;
-  /** Since it was started. */
+  /** The time since the process started. */
   readonly ageMs: number;
 }
 
 export type LeaseState =
   | { readonly kind: "held" }
-  /** Nobody has it. It was given back, not renewed in time, or the host was restarted. */
+  /** The lease is not held. It was released, it expired, or the host rebooted. */
   | { readonly kind: "ended" }
   | {
       readonly kind: "other";
       readonly id: string;
-      /** The number of the account on the host that wrote it. */
+      /** The UID of the host account that wrote the lease record. */
       readonly account: string;
       readonly ageMs: number;
       readonly who: string;
-      /** What keeps it: a process of the run that was killed and does not end, because its disk does not answer. */
+      /**
+       * A process of the run that keeps the lease alive. It was killed but cannot exit, because its disk is
+       * unresponsive.
+       */
       readonly stuck: StuckProcess | null;
     }
-  /** The host cannot keep one; the error says why. */
+  /** The host cannot store a lease. `error` gives the reason. */
   | { readonly kind: "unable"; readonly error: Error };
 
 export type DialTarget =
-  /** The address is resolved on the node's side; services often bind the network card, not loopback. */
+  /** A TCP address, which is resolved on the node. Services often listen on a network interface and not on loopback. */
   | { readonly kind: "tcp"; readonly host: string; readonly port: number }
-  /** A Unix socket, where the server sees the login's own account. */
+  /** A Unix socket. Without a relay, the server sees the SSH login account as the peer. */
   | { readonly kind: "socket"; readonly path: string; readonly relay?: SocketRelay };
 
-/** Opens a Unix socket as another account than the login's, which peer authentication needs, or inside a container. */
+/**
+ * Opens a Unix socket inside a container, or as an account other than the SSH login, which peer authentication can
+ * require.
+ */
 export interface SocketRelay {
   readonly runAs: string;
   /**
@@ -131,7 +157,10 @@ export interface SocketRelay {
 }
 
 export interface ReadOptions extends Limits {
-  /** Reads in a persistent shell of this account, started once through sudo. A root login reads as itself. */
+  /**
+   * Runs the script in a persistent shell of this account, started once through sudo. A root login always runs it as
+   * root.
+   */
   readonly runAs?: string;
 }
 
@@ -144,46 +173,54 @@ export type LinkState =
       readonly roundTripMs: number;
       readonly account: string;
       readonly isRoot: boolean;
-      /** When a certificate that logged in on the way ceases to be valid, desktop wall clock; null where none did, or it is not told. */
+      /**
+       * The local wall-clock time at which an SSH certificate used on this route expires. Null if none was used or the
+       * expiry is unknown.
+       */
       readonly certifiedUntil: number | null;
     }
   | { readonly state: "broken"; readonly since: number; readonly error: Error };
 
 export interface Client {
   readonly how: Sentence;
-  /** Whether a connection made by it is open; else it is the one that was tried last. */
+  /** True if this client has an open connection. Otherwise it is the client that was tried last. */
   readonly isOpen: boolean;
 }
 
 /**
- * The only door to a node. Everything that is asked of a node or done to it passes here.
- * Every promise settles within its deadline plus five seconds, also on a link that went silent; it rejects with SshError.
+ * The single interface for all queries and commands sent to a node. Every promise settles within its timeout plus five
+ * seconds, even on an unresponsive connection. Failures reject with SshError.
  */
 export interface NodeAccess {
   readonly node: string;
   state(): LinkState;
-  /** Which client its login is made by, and what decided that; null before the first try. */
+  /**
+   * Returns the SSH client used for this node and the reason it was chosen, or null before the first connection
+   * attempt.
+   */
   transport(): Client | null;
-  /** The login of the connection that is open; null where none is. */
+  /** Returns the login of the open connection, or null if there is none. */
   login(): ResolvedLogin | null;
   /**
-   * The same node by this way (`way.ts`) alone. A connection made anew may lead to another host, because the config was changed
-   * meanwhile: over such a one nothing is sent, and what is asked rejects with `way-changed`.
+   * Returns access to the same node, restricted to the given SSH route. If the SSH config changes, a reconnect may lead
+   * to a different host. Nothing is sent over such a connection, and calls reject with `way-changed`.
    */
   by(way: string): NodeAccess;
-  /** Connects when not connected; rejects with SshError. */
+  /** Connects if necessary. Rejects with SshError on failure. */
   ready(): Promise<void>;
   /**
-   * Runs a script of POSIX shell builtins in the node's one long-lived sh and gives its output.
-   * Only for constant scripts that read: no process is started on the node. The script must not exit, cd or set options.
+   * Runs a script in the node's persistent shell and returns its output. Use it only for constant, read-only scripts of
+   * POSIX shell builtins, so that no process is started on the node. The script must not exit, change directory or set
+   * shell options.
    */
   read(script: string, options: ReadOptions): Promise<Output>;
-  /** Starts a process that only reads. Resolves with the ending, also when none was seen. */
+  /** Runs a read-only command in a new process. Resolves even if no exit status was received. */
   run(command: Command, limits: Limits): Promise<Output>;
   /**
-   * Runs a command that changes the node: at most once for this id, ever, also when called again; then it tells what became of it.
-   * It goes on without the link, and the node itself ends it at its deadline. Rejects with SshError only when nothing was sent.
-   * With `lease` the node refuses it where that lease is not held there any more, and keeps the lease while it runs.
+   * Runs a command that changes the node, at most once per `id`. Repeated calls only return the command's state. The
+   * command survives a lost connection, and the node kills it at its timeout. Rejects with SshError only if nothing was
+   * sent. If `lease` is given, the node refuses the command unless it still holds that lease, and renews the lease
+   * while the command runs.
    */
   runDurably(
     id: string,
@@ -191,33 +228,45 @@ export interface NodeAccess {
     limits: Limits,
     lease?: Pick<LeaseAsk, "id" | "livesMs">,
   ): Promise<DurableState>;
-  /** What became of it; only reads. */
+  /** Returns the state of a durable command without changing anything. */
   reattach(id: string): Promise<DurableState>;
-  /** Sees to it that the node will not begin it any more, if it has not; then tells what became of it. */
+  /** Ensures that a durable command that has not started yet never starts, then returns its state. */
   withdraw(id: string): Promise<DurableState>;
-  /** Ends it: TERM, five seconds, KILL. Then tells what became of it; only `done` proves that it stopped. */
+  /**
+   * Stops a durable command with SIGTERM, then SIGKILL after five seconds, and returns its state. Only `done` proves
+   * that it stopped.
+   */
   cancel(id: string): Promise<DurableState>;
-  /** Rejects with SshError where the node has no room for the records of commands, or cannot be asked. */
+  /** Ensures that the node can store command records. Rejects with SshError if it cannot, or if it is unreachable. */
   provideRoom(): Promise<void>;
-  /** Takes, renews or gives back the node's lease. Rejects with SshError when no answer was seen. */
+  /** Acquires, renews or releases the node's lease. Rejects with SshError if no response is received. */
   lease(ask: LeaseAsk): Promise<LeaseState>;
-  /** The exact bytes that `run` and `runDurably` would hand to the node's shell, for showing before approval. */
+  /**
+   * Returns the exact command line that `run` and `runDurably` would pass to the node's shell, for display before
+   * approval.
+   */
   shown(command: Command): string;
-  /** A TCP or Unix socket connection made by the node, as a stream without Nagle delay. */
+  /** Opens a TCP or Unix socket connection from the node, as a stream with Nagle's algorithm disabled. */
   dial(target: DialTarget, limits: Pick<Limits, "deadlineMs">): Promise<Duplex>;
 }
 
-/** All nodes this desktop has a login for; one connection a node, shared by everyone. */
+/** Provides access to every node that has a registered login. Each node has one connection, shared by all callers. */
 export interface Access {
   node(name: string): NodeAccess;
-  /** Makes the login known; changing it drops the old connection. */
+  /** Registers a node's login. Changing the login closes the existing connection. */
   know(name: string, login: Login): void;
   forget(name: string): Promise<void>;
-  /** After sleep or a change of network: no link is believed until it has answered again, and none waits any longer to be remade. */
+  /**
+   * Call this after a suspend or a network change. Each open connection must respond before it is used again, and
+   * broken connections are retried without backoff.
+   */
   revalidate(): Promise<void>;
-  /** A person asks: links that are down are tried again at the next ask, without the rest of their pause. */
+  /**
+   * Skips the remaining backoff of these nodes, so that the next request reconnects immediately. Used when the user
+   * requests a retry.
+   */
   retryNow(nodes: readonly string[]): void;
-  /** Called when a link changes state. */
+  /** Registers a listener for connection state changes. Returns a function that removes it. */
   onChange(listener: (node: string, state: LinkState) => void): () => void;
   close(): Promise<void>;
 }

@@ -1,6 +1,9 @@
 import type { Clock } from "../clock";
 
-/** When what failed may be tried again: the first time at once, and after each failure in a row twice as late, up to a longest pause. */
+/**
+ * Exponential backoff. The first attempt is due immediately, and the delay doubles after each consecutive failure, up
+ * to a maximum.
+ */
 export interface Backoff {
   isDue(): boolean;
   failed(): void;

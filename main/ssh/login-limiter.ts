@@ -1,12 +1,15 @@
-/** How many may be logging in at one sshd at once; the others wait in line. */
+/** Limits the number of concurrent logins to one sshd. Further logins wait in a queue. */
 export interface LoginLimiter {
   through<T>(work: () => Promise<T>): Promise<T>;
-  /** That sshd dropped one: from now on half as many, and one at the least. */
+  /** Halves the limit, to a minimum of one. Called when the sshd drops a connection. */
   narrow(): void;
   readonly places: number;
 }
 
-/** sshd drops connects at random beyond ten that have not logged in yet (MaxStartups 10:30:100), and counts one a moment longer than its client. */
+/**
+ * By default sshd randomly drops connections beyond ten unauthenticated ones (MaxStartups 10:30:100). The limit here is
+ * lower, because sshd counts a login slightly longer than the client does.
+ */
 const unauthenticatedAtOnce = 5;
 
 export function createLoginLimiter(atMost = unauthenticatedAtOnce): LoginLimiter {
@@ -19,7 +22,7 @@ export function createLoginLimiter(atMost = unauthenticatedAtOnce): LoginLimiter
     else inside += 1;
   }
 
-  /** Hands the place to the next in line, unless there are fewer places than before. */
+  /** Passes the slot to the next waiting login, unless the limit has been lowered. */
   function leave(): void {
     const next = inside <= places ? line.shift() : undefined;
     if (next === undefined) inside -= 1;

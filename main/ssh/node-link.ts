@@ -22,55 +22,58 @@ export interface NodeLinkParts {
   readonly random: () => number;
   readonly newNonce: () => string;
   readonly sudo: SudoPasswords;
-  /** The signal says that nobody wants it any more; what is asked of a person for it is then withdrawn. */
+  /** Opens a connection. Aborting the signal cancels the attempt and any prompts for it. */
   readonly connect: (unwanted: AbortSignal) => Promise<Connection>;
   readonly transport: () => Sentence | null;
-  /** Lets a few at a time do what comes right after a login, so that two hundred first shells do not start on one host at once. */
+  /**
+   * Limits the concurrency of the setup after a login, so that hundreds of initial shells do not start on one host at
+   * once.
+   */
   readonly settle: <T>(work: () => Promise<T>) => Promise<T>;
   readonly changed: (state: LinkState) => void;
 }
 
 export interface NodeLink extends NodeAccess {
-  /** Proves the connection anew, or gives it up. Never rejects. */
+  /** Checks that the connection still responds, and closes it if not. Never rejects. */
   revalidate(): Promise<void>;
-  /** Forgets the rest of the pause before the next try. */
+  /** Skips the remaining backoff before the next connection attempt. */
   retryNow(): void;
   close(): void;
 }
 
 const firstBackoffMs = 1_000;
 const longestBackoffMs = 60_000;
-/** Each try to end a shell that was given up is a command on its node. */
+/** Attempts to kill an abandoned shell are backed off, because each one runs a command on the node. */
 const firstEndingPauseMs = 10_000;
 const longestEndingPauseMs = 600_000;
 const proofMs = 5_000;
 const identityLimits: Limits = { deadlineMs: 10_000, maxBytes: 4_096 };
-/** Beyond a durable command's own deadline: TERM, five seconds, KILL, and the way back. */
+/** Extra time beyond a durable command's timeout, for SIGTERM, a five-second wait, SIGKILL and the response. */
 const endingMs = 15_000;
 const askLimits: Limits = { deadlineMs: 20_000, maxBytes: 1 << 20 };
-/** A host that takes longer to say who may change it is as good as silent. */
+/** A host that takes longer than this to answer a lease request is treated as unresponsive. */
 const leaseLimits: Limits = { deadlineMs: 10_000, maxBytes: 4_096 };
 
 /**
- * Who the shell is: /proc/self is the shell itself when a builtin reads it.
+ * Prints the shell's UID. /proc/self refers to the shell itself, because a builtin reads it. The line looks like this:
  * ```
  * Uid:	1000	1000	1000	1000
  * ```
  */
 const identityScript = `while read -r key first rest; do case $key in Uid:) echo "$first";; esac; done </proc/self/status`;
 
-/** A connection with what was learned of it. */
+/** An established connection with its sessions and streams. */
 interface Made {
   readonly connection: Connection;
   readonly sessions: Sessions;
   readonly accounts: AccountShells;
-  /** Open ones; what they carry may change the cluster. */
+  /** The open forwarded streams. They may be carrying calls that change the cluster. */
   readonly streams: Set<Duplex>;
-  /** What is due when the last of them has closed. */
+  /** A callback to run when the last stream has closed. */
   whenQuiet: (() => void) | null;
 }
 
-/** Gives the open connection, or makes one; rejects where it is not one that may be used. */
+/** Returns the open connection, or establishes one. Rejects if the connection must not be used. */
 type Open = () => Promise<Made>;
 
 interface Identity {
@@ -80,7 +83,7 @@ interface Identity {
   readonly certifiedUntil: number | null;
 }
 
-/** The connection of one node: made when first needed, remade after a pause when lost, and shared by all who ask. */
+/** Manages the shared SSH connection to one node. It is opened on first use and reopened with backoff when lost. */
 export function createNodeLink(parts: NodeLinkParts): NodeLink {
   let state: LinkState = { state: "idle" };
   let current: Made | null = null;
@@ -100,7 +103,10 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
     parts.changed(next);
   }
 
-  /** A person who asks again may wait for the pause to pass; a cycle that asks gets the last error at once. */
+  /**
+   * Returns the current connection or starts a new one. During the backoff period it rejects immediately with the last
+   * error.
+   */
   function open(): Promise<Made> {
     if (closed) return Promise.reject(new SshError("closed", parts.node));
     if (current !== null) return Promise.resolve(current);
@@ -118,11 +124,12 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
       const onExhausted = (error: SshError): void => {
         const renew = (): void => {
           lose(opened, error);
-          // What it learned of the server's room was learned from shells that do not end.
+          // Forget the learned session limit, because hung shells made it look lower than it is.
           places = undefined;
           connection.close();
         };
-        // A call under way is not cut for want of a session; every round makes some, so the connection is made anew right after them.
+        // Do not interrupt a call in progress just because sessions ran out. Reconnect as soon as the open streams have
+        // closed.
         if (opened.streams.size > 0) opened.whenQuiet = renew;
         else renew();
       };
@@ -177,7 +184,7 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
     return identity;
   }
 
-  /** Sends a script on a session of its own. Rejects only before it was written to the channel. */
+  /** Runs a script in a new session. Rejects only if the script has not been written to the channel. */
   async function send(
     openBy: Open,
     limits: Limits,
@@ -199,7 +206,10 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
     });
   }
 
-  /** What sudo asks for is asked of the person; what becomes of the command shows whether it was right. */
+  /**
+   * Runs `work`, prompting the user if sudo needs a password. The command's outcome shows whether the password was
+   * correct.
+   */
   async function viaSudo<T>(
     work: (password: (attempt: number) => Promise<string | null>) => Promise<T>,
     wasRight: (outcome: T) => boolean | null,
@@ -214,7 +224,10 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
     return outcome;
   }
 
-  /** A read may be sent again: first as it stands, and with a ticket where sudo wants a password for it. */
+  /**
+   * Runs a read-only command, which is safe to retry. It is first sent without a password, then again with sudo
+   * authentication if sudo requires it.
+   */
   async function run(openBy: Open, command: Command, limits: Limits): Promise<Output> {
     await within(parts.node, limits.deadlineMs, openBy);
     const line = command.checksPermissionOnly ? ":" : commandLine(command, known());
@@ -272,7 +285,7 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
     return made;
   }
 
-  /** The deadline is not running while sudo waits for a password, so `within` covers the connection alone. */
+  /** The timeout covers only the connection, because it must not run while sudo waits for a password. */
   async function openAccounts(openBy: Open, deadlineMs: number): Promise<AccountShells> {
     const { accounts } = await within(parts.node, deadlineMs, async () => {
       await opening;
@@ -324,7 +337,8 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
                 });
                 return stream;
               },
-              // A stream that nobody listens to would end this process with its error when the link is lost.
+              // Destroy a stream that opens after the timeout. It has no error listener, so a lost connection would
+              // crash the process.
               (late) => void late.destroy(),
             ),
     };
@@ -333,7 +347,7 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
   const anyWay = accessBy(open);
   return {
     ...anyWay,
-    // The usual read costs no promise and no timer more than the shell's own.
+    // Fast path: an ordinary read on an open connection needs no extra promise or timer.
     read: (script, limits) =>
       current === null || limits.runAs !== undefined
         ? anyWay.read(script, limits)
@@ -350,7 +364,7 @@ export function createNodeLink(parts: NodeLinkParts): NodeLink {
         identity = { ...identity, roundTripMs: tookMs };
         if (current === suspected) move({ state: "ready", since: parts.clock.nowMs(), ...identity });
       } catch {
-        // Whatever kept it from answering: a link that cannot prove itself is made anew, at the next ask and without a pause.
+        // Close a connection that fails the check for any reason. The next request reconnects without backoff.
         suspected.connection.close();
         failures = 0;
         retryAtMs = 0;

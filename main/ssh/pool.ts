@@ -18,34 +18,43 @@ import type { Connection, Facts, TransportChoice } from "./transport";
 
 export interface AccessParts {
   readonly clock: Clock;
-  /** 0 to 1, for the jitter of reconnects. */
+  /** Returns a random number from 0 to 1, used for reconnect jitter. */
   readonly random: () => number;
-  /** A UUID nobody can foresee: nothing that a node says can pass for the mark that ends an answer. */
+  /** Returns an unpredictable UUID, so that no output from a node can be mistaken for the end-of-response marker. */
   readonly newNonce: () => string;
   readonly prompter: Prompter;
   readonly hostKeys: HostKeyCheck;
-  /** What the person typed this session; left out, this access keeps its own. */
+  /** The secrets that the user entered in this session. If omitted, the pool creates its own store. */
   readonly secrets?: SessionSecrets;
   readonly resolve: (login: Login) => Promise<ResolvedLogin>;
-  /** Left out, a host that needs it is refused by name. */
+  /** The system ssh client. If omitted, hosts that require it fail with a specific error. */
   readonly systemSsh?: SystemSsh;
-  /** Whether there is a Kerberos ticket on this desktop; left out, there is none. */
+  /** Returns true if this computer has a Kerberos ticket. If omitted, no ticket is assumed. */
   readonly hasTicket?: () => Promise<boolean>;
 }
 
-/** A server that drops logins is asked again for so long: nothing was sent, so it is safe. */
+/** How long to retry a server that drops logins. Retrying is safe, because no command has been sent. */
 const dropsBorneMs = 10_000;
 const firstDropPauseMs = 300;
 const longestDropPauseMs = 3_000;
 
-/** A login costs some 11 ms of processor here: begun all at once, those of a thousand hosts would all run out of time. */
+/**
+ * Limits concurrent logins. Each uses about 11 ms of local CPU, so starting a thousand at once would make them all time
+ * out.
+ */
 const loginsAtOnce = 32;
-/** A silent host must not hold its place for long: those of a whole site would keep everybody else from logging in. */
+/**
+ * A login releases its slot after this long, so that an unresponsive data center cannot block the logins to all other
+ * hosts.
+ */
 const loginWorkMs = 400;
 
 type Attempt = (gateOf: (hop: ResolvedLogin) => LoginLimiter) => Promise<Connection>;
 
-/** All nodes with a login, one connection each, made when first needed and paced so that no server drops any. */
+/**
+ * Creates the SSH connection pool. Each node has one connection, opened on first use. Logins are throttled so that
+ * servers do not drop them.
+ */
 export function createAccess(parts: AccessParts): Access {
   const links = new Map<string, NodeLink>();
   const logins = new Map<string, string>();
@@ -56,7 +65,10 @@ export function createAccess(parts: AccessParts): Access {
   const shellGates = new Map<string, LoginLimiter>();
   const sudo = createSudoPasswords(parts.prompter);
 
-  /** The same private address behind two bastions is two servers. */
+  /**
+   * Returns the login limiter for a route. The key includes every hop, because the same private address behind two
+   * bastions is two different servers.
+   */
   function gateIn(some: Map<string, LoginLimiter>, hops: readonly ResolvedLogin[]): LoginLimiter {
     const way = hops.map(({ hostName, port }) => `${hostName}:${port}`).join(" ");
     const gate = some.get(way) ?? createLoginLimiter();
@@ -86,7 +98,10 @@ export function createAccess(parts: AccessParts): Access {
     }
   }
 
-  /** Where a way to log in is all that is missing, the built-in client tries the others while the system's ssh cannot be used. */
+  /**
+   * Chooses the SSH client. If the system ssh is needed only for one authentication method and is unavailable, the
+   * built-in client tries the other methods.
+   */
   async function choose(login: Login, resolved: ResolvedLogin): Promise<TransportChoice> {
     const choice = transportOf(login, resolved);
     if (choice.kind === "built-in" || choice.isByHand || choice.need === null || !mayDoWithout(choice.need))
@@ -118,10 +133,13 @@ export function createAccess(parts: AccessParts): Access {
   }
 
   function makeLink(node: string, login: Login): NodeLink {
-    // One line a server: a host whose shell hangs must not keep the rest of the fleet waiting.
+    // Each server has its own limiter, so that a host with a hung shell does not delay the rest of the fleet.
     let firstShells = createLoginLimiter();
     let choice: TransportChoice | null = null;
-    /** Found at a login and remembered, so that no further one is refused for it. */
+    /**
+     * A need for the system ssh client that was detected during a login. It is cached so that later logins do not fail
+     * the same way first.
+     */
     let learned: SystemSshNeed | null = null;
 
     async function attempt(
@@ -137,7 +155,8 @@ export function createAccess(parts: AccessParts): Access {
         if (!(error instanceof SshError)) throw error;
         if (error.kind === "login-refused") learned = null;
         const shown = parts.systemSsh === undefined ? null : needShownBy(error);
-        // No password was asked for by then, and nothing trusted for it: the login begins anew by the client that can make it.
+        // Retry with the system ssh client if the error calls for it. This is safe, because no password has been
+        // requested and no host key accepted yet.
         if (shown === null || !mayBeLeft(chosen)) throw withUntried(error, chosen, resolved.host);
         const connection = await attempt(resolved, shown, unwanted);
         learned = shown.kind === "certificates" ? null : shown;
@@ -196,7 +215,10 @@ export function createAccess(parts: AccessParts): Access {
   };
 }
 
-/** Nobody chose the built-in client, and it was not taken for want of the other. */
+/**
+ * Returns true if the built-in client was only the default: the user did not choose it, and it is not a fallback for an
+ * unavailable system ssh.
+ */
 function mayBeLeft(choice: TransportChoice): boolean {
   return choice.kind === "built-in" && !choice.isByHand && choice.insteadOf === null;
 }

@@ -2,13 +2,16 @@ import type { Answer, Question } from "../../contract/model/inventory";
 
 type WithoutId<Q> = Q extends Question ? Omit<Q, "questionId"> : never;
 
-/** Told once it is known whether a secret was right: the server took it, or the key opened. Where that never becomes known, it is not called. */
+/**
+ * Called when a secret has been accepted or rejected, by the server or by decrypting the key. It is not called if the
+ * result never becomes known.
+ */
 export type Judged = (isRight: boolean) => void;
 
-/** An answer, and who waits to hear whether the secret in it was right. */
+/** The response to a prompt, with an optional callback that learns whether its secret was correct. */
 export type Given = Answer & { readonly judged?: Judged };
 
-/** Puts a question to the person at the desktop. Where nobody can be asked (cron), it answers `refuse` at once. */
+/** Prompts the user. If no user is present, as under cron, it returns `refuse` immediately. */
 export interface Prompter {
   ask(question: WithoutId<Question>, signal?: AbortSignal): Promise<Given>;
 }

@@ -1,9 +1,9 @@
-/** Characters that mean nothing to a POSIX shell wherever they stand in a word. */
+/** Matches a word that has no special characters for a POSIX shell. */
 const plainWord = /^[A-Za-z0-9_@%+:,./-]+$/;
 
 /**
- * A command line for POSIX sh whose words are exactly `argv`; the only place where words are joined into one.
- * Throws RangeError on NUL, which no argument can hold, and on half a surrogate pair, which no bytes stand for.
+ * Builds a POSIX shell command line whose arguments are exactly `argv`. No other code joins arguments. Throws
+ * RangeError for a NUL, which an argument cannot contain, or a lone surrogate, which cannot be encoded.
  */
 export function quote(argv: readonly string[]): string {
   return argv.map(quoteWord).join(" ");
@@ -11,9 +11,9 @@ export function quote(argv: readonly string[]): string {
 
 function quoteWord(word: string): string {
   if (word.includes("\0")) throw new RangeError("an argument holds a NUL byte");
-  // It would arrive as U+FFFD: another argument than the one that was shown.
+  // A lone surrogate would be sent as U+FFFD, so the argument would differ from the one shown to the user.
   if (/\p{Surrogate}/u.test(word)) throw new RangeError("an argument holds half a surrogate pair");
-  // A plain word stays as a person would type it, because what is shown for approval is this very text.
+  // Leave a plain word unquoted, because this exact text is shown to the user for approval.
   if (plainWord.test(word)) return word;
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -2,58 +2,64 @@ import { createHash } from "node:crypto";
 import type { Judged } from "./prompter";
 import type { PrivateKey } from "./keys/private-key";
 
-/** A login by password that was stopped, for the person to see. */
+/** An account whose password logins have been suspended, for display to the user. */
 export interface StoppedPassword {
   readonly user: string;
-  /** Wrong passwords given for this account name before it was stopped; fewer than two when a question was not answered. */
+  /** The number of wrong passwords before logins were suspended. It is below two if the user dismissed a prompt. */
   readonly refusals: number;
 }
 
-/** A password as it was given, and who waits to hear whether it was right. */
+/** A password that the user entered, with a callback that learns whether it was correct. */
 export interface KnownPassword {
   readonly bytes: Buffer;
   readonly judged: Judged | undefined;
 }
 
-/** One login's turn with the passwords of an account name. */
+/** The password state that a login sees while it holds the account's password lock. */
 export interface PasswordTurn {
-  /** The password to try unasked: the one given for this host, or one given for all hosts of the account name. */
+  /**
+   * The password to try without prompting: the one entered for this host, or the one entered for all hosts of this
+   * account.
+   */
   readonly known: KnownPassword | null;
-  /** How many more may be tried anywhere; none means: stop, ask nobody. */
+  /** The remaining attempts for this account across all hosts. At zero, no password is tried or prompted for. */
   readonly left: number;
 }
 
 /**
- * What a person typed, for as long as the app runs and in memory only. Passwords are tried on one host at a time for each account name
- * until one was right, and after two wrong ones, or a question nobody answered, on none any more: the same directory usually stands behind
- * the whole fleet, locks accounts and bans addresses. Only the person's own act goes on from there.
+ * Holds the secrets that the user entered, in memory only, until the app exits. An account's password is tried on one
+ * host at a time until it is accepted. After two wrong passwords or a dismissed prompt, attempts stop until the user
+ * re-enables them, because a fleet usually shares one directory service that locks accounts and bans addresses.
  */
 export interface SessionSecrets {
-  /** Keys opened by passphrase, by file and content; work is done once however many hosts ask at the same time. */
+  /** Returns the unlocked key for a key file's content. `open` runs only once, however many hosts need the key. */
   openKey(text: string, open: () => Promise<PrivateKey>): Promise<PrivateKey>;
-  /** Waits until nobody else asks for the passphrase of this file. What it gives must be called when that is known, or given up. */
+  /**
+   * Waits until no other login is prompting for this file's passphrase. The caller must call the returned function when
+   * it has finished.
+   */
   passphraseTurn(identityFile: string): Promise<() => void>;
-  /** A passphrase that opened a key for the system's ssh, which opens its keys itself. */
+  /** Returns the cached passphrase of a key file. It is used for the system ssh client, which decrypts keys itself. */
   passphraseOf(identityFile: string): string | null;
   keepPassphrase(identityFile: string, passphrase: string): void;
-  /** Waits until nobody else tries a password of this account name. `done` must be called. */
+  /** Waits until no other login is trying a password for this account. The caller must call `done`. */
   turn(user: string, host: string): Promise<{ read(): PasswordTurn; done(): void }>;
   given(user: string, host: string, password: KnownPassword, forAllHosts: boolean): void;
   accepted(user: string, tried: KnownPassword): void;
-  /** Wrong passwords in a row for this account name. */
+  /** Returns the number of consecutive wrong passwords for this account. */
   refusals(user: string): number;
   refused(user: string, host: string, tried: KnownPassword): void;
-  /** A question was not answered; nothing more is asked for this account name. */
+  /** Records that the user dismissed a prompt, which stops further prompts for this account. */
   declined(user: string): void;
   stopped(): readonly StoppedPassword[];
-  /** The person's act: everything may be asked again. */
+  /** Re-enables all prompts. Called only at the user's request. */
   askAgain(): void;
-  /** Overwrites what it holds. */
+  /** Zeroes and discards all stored secrets. */
   wipe(): void;
 }
 
 const mostRefusals = 2;
-/** A password that was right this recently is tried on other hosts side by side. */
+/** A password that was accepted within this time may be tried on other hosts in parallel. */
 const freshMs = 60_000;
 
 interface Account {
@@ -86,7 +92,10 @@ export function createSessionSecrets(nowMs: () => number = () => performance.now
     return made;
   }
 
-  /** Neither of the two is tried again; what took their place since is another. */
+  /**
+   * Discards a rejected password, both the host's own and the shared one. Does nothing if it has already been replaced
+   * by a newer password.
+   */
   function forget(account: Account, host: string, tried: KnownPassword): void {
     const own = account.ofHost.get(host);
     if (tried !== own && tried !== account.shared) return;
@@ -101,7 +110,7 @@ export function createSessionSecrets(nowMs: () => number = () => performance.now
       const name = createHash("sha256").update(text).digest("hex");
       const known = keys.get(name) ?? open();
       keys.set(name, known);
-      // A key that was not opened stays so until the person acts: the failure is kept as well.
+      // Failures are cached too, so a key stays locked until the user re-enables prompts.
       return known;
     },
     passphraseTurn: async (identityFile) => {

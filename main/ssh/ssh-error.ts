@@ -1,6 +1,6 @@
 import { sentence, type Fact, type Sentence } from "../../contract/i18n/message";
 
-/** Each kind has one message `ssh/<kind>` that says what, where and what to do. */
+/** Each error kind has a message `ssh/<kind>` that gives the problem, the host and the remedy. */
 export const sshErrorKinds = [
   "unresolvable",
   "unreachable",
@@ -81,7 +81,7 @@ export class SshError extends Error {
   }
 }
 
-/** What an error from elsewhere says, for the fact `problem`: its message alone, which may be a code of the catalogue. */
+/** Returns an error's text for use as the `problem` parameter of a message. The text may itself be a message code. */
 export function problemOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

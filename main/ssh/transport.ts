@@ -5,42 +5,63 @@ import type { DialTarget } from "./access";
 import type { ResolvedLogin, SystemSshNeed } from "./config/resolved-login";
 import { SshError } from "./ssh-error";
 
-/** The launcher's process on the node: written to is its stdin, read is its stdout. `close` fires when the node has ended it or the link is gone. */
+/**
+ * The remote shell as a stream: writes go to its stdin and reads come from its stdout. `close` fires when the shell
+ * exits or the connection is lost.
+ */
 export interface ShellChannel extends Duplex {
   readonly stderr: Readable;
   close(): void;
 }
 
 /**
- * A login that holds, however it was made: ssh2 inside this process, or the system's ssh. Everything above (shell worker,
- * commands, streams) knows no more of it than this.
+ * An authenticated SSH connection, made by either ssh2 or the system ssh client. The higher layers (shell worker,
+ * commands, streams) use only this interface.
  */
 export interface Connection {
   readonly login: ResolvedLogin;
-  /** When the first certificate that logged in on the way ceases to be valid, desktop wall clock; null where none did, or it is not told. */
+  /**
+   * The local wall-clock time at which the first SSH certificate used on this route expires. Null if none was used or
+   * the expiry is unknown.
+   */
   readonly certifiedUntil: number | null;
-  /** Starts the launcher on a channel of its own. Rejects with SshError: `channel-refused`, `silent`, or why the link was lost. */
+  /**
+   * Starts a shell on a new channel. Rejects with an SshError: `channel-refused`, `silent`, or the reason that the
+   * connection was lost.
+   */
   openShell(): Promise<ShellChannel>;
-  /** A stream from the node to the target. Rejects with SshError: `dial-refused`, `deadline`, or why the link was lost. */
+  /**
+   * Opens a stream from the node to the target. Rejects with an SshError: `dial-refused`, `deadline`, or the reason
+   * that the connection was lost.
+   */
   dial(target: DialTarget, deadlineMs: number): Promise<Duplex>;
-  /** Called once, when the target or any hop below it is gone; at once when it is gone already. Gives the way to stop listening. */
+  /**
+   * Calls the listener once when the connection to the target or a jump host is lost, or immediately if it already has
+   * been. Returns a function that removes the listener.
+   */
   onLost(listener: (error: SshError) => void): () => void;
   close(): void;
 }
 
-/** Which client makes a login, and what decided it: a person, or what the login needs; nothing where neither asks for anything. */
+/**
+ * The SSH client used for a login, and the reason: the user's choice, a feature that the login needs, or neither for
+ * the default.
+ */
 export type TransportChoice =
-  /** `need`: what asks for the system's ssh, and is done without. */
+  /**
+   * The user chose the built-in client. `need` is a feature that would require the system client and is therefore not
+   * used.
+   */
   | { readonly kind: "built-in"; readonly isByHand: true; readonly need: SystemSshNeed | null }
   | {
       readonly kind: "built-in";
       readonly isByHand: false;
-      /** The system's ssh was needed and cannot be used on this desktop. */
+      /** Set if the system ssh client was needed but is unavailable on this computer. */
       readonly insteadOf: { readonly need: SystemSshNeed; readonly problem: Facts } | null;
     }
   | { readonly kind: "system"; readonly isByHand: boolean; readonly need: SystemSshNeed | null };
 
-/** Of a sentence; `problem` and `why` are codes of the catalogue, filled with the others. */
+/** Message parameters. `problem` and `why` are themselves message codes, formatted with the other parameters. */
 export type Facts = Readonly<Record<string, Fact>>;
 
 export function whyFacts(need: SystemSshNeed | null): Facts {
@@ -76,7 +97,10 @@ export function sentenceOf(choice: TransportChoice): Sentence {
   }
 }
 
-/** What is needed decides, unless the login names a transport. Throws SshError where it names one that cannot do what is needed. */
+/**
+ * Chooses the SSH client from the login's needs, unless the login specifies one. Throws SshError if the specified
+ * client lacks a required feature.
+ */
 export function transportOf(login: Login, { host, needsSystemSsh: need }: ResolvedLogin): TransportChoice {
   switch (login.transport ?? "auto") {
     case "system":
@@ -94,20 +118,23 @@ export function transportOf(login: Login, { host, needsSystemSsh: need }: Resolv
 }
 
 /**
- * Whether the built-in client may still log in. It may where one way to log in is missing and there may be others; not where the way to
- * the host, the check of its key or the strength of the exchange would be another than the config says.
+ * Returns true if the built-in client may be used despite this need. That is allowed if only one authentication method
+ * is missing, but not if the route, host key check or key exchange would differ from the config.
  */
 export function mayDoWithout(need: SystemSshNeed): boolean {
   return need.kind === "setting" ? need.hasOtherWays : need.kind !== "certificates";
 }
 
-/** The first that must not be passed over; only where there is none, the first of all. */
+/** Returns the first need that rules out the built-in client. If there is none, returns the first need of any kind. */
 export function deciding(needs: readonly (SystemSshNeed | null)[]): SystemSshNeed | null {
   const given = needs.filter((need) => need !== null);
   return given.find((need) => !mayDoWithout(need)) ?? given[0] ?? null;
 }
 
-/** The refusal of a login for which the config asks for a way that the built-in client has not says so, and where it was refused. */
+/**
+ * If a login was refused and the config specifies an authentication method that the built-in client lacks, returns an
+ * error that names that method and the hop.
+ */
 export function withUntried(error: SshError, choice: TransportChoice, target: string): SshError {
   if (choice.kind === "system" || error.kind !== "login-refused") return error;
   const need = choice.isByHand ? choice.need : choice.insteadOf?.need;
@@ -116,19 +143,19 @@ export function withUntried(error: SshError, choice: TransportChoice, target: st
   return new SshError("setting-needs-system-ssh", target, facts, error);
 }
 
-/** What a refusal of the built-in client shows to be needed; null for any other. */
+/** Returns the need for the system ssh client that an error from the built-in client reveals, or null. */
 export function needShownBy(error: SshError): SystemSshNeed | null {
   if (error.kind === "host-certificate-needed") return { kind: "certificates" };
   if (error.kind === "ticket-needs-system-ssh") return { kind: "ticket" };
   return error.kind === "key-needs-system-ssh" ? { kind: "security-key", key: String(error.facts["file"]) } : null;
 }
 
-/** How long a channel is awaited; keepalive finds a silent link later than this. */
+/** The timeout for opening a channel. It is shorter than the time that keepalives take to detect a dead connection. */
 export const channelOpenMs = 10_000;
 
 /**
- * Waits for what a connection was asked, but not beyond its end, nor beyond `limit`. Leaves no timer and no listener behind;
- * what arrives after that is handed to `discard`.
+ * Waits for an operation on a connection, and rejects if the connection is lost or `limit` expires. Timers and
+ * listeners are always cleaned up, and a late result is passed to `discard`.
  */
 export function whileLinked<T>(
   onLost: Connection["onLost"],
@@ -153,13 +180,16 @@ export function whileLinked<T>(
   });
 }
 
-/** That a link is gone is told once, to all who listen; ssh2 alone would not tell it of a client on top of another. */
+/**
+ * Notifies all listeners once when a connection is lost. ssh2 does not do this for a client that is tunnelled through
+ * another.
+ */
 export interface Loss {
   lose(error: SshError): void;
   readonly listen: Connection["onLost"];
 }
 
-/** A login that nobody wants any more is given up where it stands. */
+/** Closes the connection, even during login, when `unwanted` is aborted. */
 export function loseWhenUnwanted(loss: Loss, node: string, unwanted: AbortSignal): void {
   const giveUp = (): void => loss.lose(new SshError("closed", node));
   unwanted.addEventListener("abort", giveUp, { once: true });

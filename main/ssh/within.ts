@@ -1,8 +1,8 @@
 import { SshError } from "./ssh-error";
 
 /**
- * What `work` gives, or `deadline` when that takes too long; `signal` then tells the work that nobody waits for it any more, and what it
- * gives all the same goes to `discard`. `leftMs` is what is left of the deadline.
+ * Runs `work` and rejects with a `deadline` SshError if it takes too long. `signal` is then aborted, and a late result
+ * is passed to `discard`. `leftMs` is the time remaining until the deadline.
  */
 export function within<T>(
   node: string,

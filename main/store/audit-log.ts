@@ -7,19 +7,22 @@ import { currentFormat, readFormat } from "../files/format-version";
 import { parseKnown } from "../files/unknown-keys";
 import { NewerFormatError, StoreError } from "./store-error";
 
-/** Says who did what, a line at a time, each chained to the one before it. */
+/** An append-only log of who did what. Each line is hash-chained to the previous one. */
 export interface AuditLog<T> {
-  /** Returns when the line is on the disk; throws StoreError, and then nothing may be done. */
+  /**
+   * Appends a record and flushes it to disk. Throws StoreError on failure, in which case the action must not be
+   * performed.
+   */
   append(record: T): void;
-  /** Oldest first. */
+  /** Returns all records, oldest first. */
   records(): readonly T[];
 }
 
 const chainStart = "0".repeat(64);
 
 /**
- * A log that outlives whoever writes it. It is read anew for every line, so that nothing is chained to what another hand has changed;
- * a last line cut short by a crash was never acknowledged and is cut off.
+ * Opens a persistent audit log. The file is verified again before every append, so that no line is chained to modified
+ * content. A last line left incomplete by a crash was never acknowledged and is truncated.
  * ```
  * 5f0c…9a {"previous":"0000…00","format":3,"record":{…}}
  * ```
@@ -49,7 +52,7 @@ export function openAuditLog<T>(path: string, schema: z.ZodType<T>): AuditLog<T>
       const handle = openSync(path, "a", 0o600);
       try {
         ftruncateSync(handle, wholeBytes);
-        // A full disk takes a part of a line, and says so by the count alone.
+        // On a full disk, only part of the line is written, and only the returned byte count shows it.
         if (writeSync(handle, line) < line.length) throw new Error("the disk took only a part of the line");
         fsyncSync(handle);
       } catch (error) {
@@ -69,11 +72,11 @@ interface Chain<T> {
 
 interface Verified<T> extends Omit<Chain<T>, "wholeBytes"> {
   readonly damagedLine: number | null;
-  /** The first line that is intact but that this version cannot read. */
+  /** The first intact line that this version cannot read. */
   readonly unknown: { readonly line: number; readonly format: number } | null;
 }
 
-/** Pure. Checks every line's digest and its link to the line before; lines are counted from 1. */
+/** Verifies each line's digest and its link to the previous line. Line numbers start at 1. */
 export function verifyAuditLog<T>(text: string, schema: z.ZodType<T>): Verified<T> {
   const records: T[] = [];
   let head = chainStart;
@@ -89,7 +92,7 @@ export function verifyAuditLog<T>(text: string, schema: z.ZodType<T>): Verified<
   return { records, head, damagedLine: null, unknown: null };
 }
 
-/** Null if the line's digest or its link to the previous line is wrong. */
+/** Parses one line. Returns null if its digest or its link to the previous line is wrong. */
 function parseLine(line: string, previous: string): { readonly record?: unknown } | null {
   const body = line.slice(65);
   if (line[64] !== " " || digestOf(body) !== line.slice(0, 64)) return null;

@@ -4,23 +4,31 @@ import type { Damage } from "../../contract/model/damage";
 import { sentence, type Code } from "../../contract/i18n/message";
 import type { NewerFormatError } from "./store-error";
 
-/** What stands in for a damaged file. `missing`: the file was gone, and its backup stands in. */
+/**
+ * What replaces an unusable file: its backup (`copy-before`) or the defaults (`nothing`). `missing` means that the file
+ * did not exist and its backup is used.
+ */
 const standIns = ["copy-before", "nothing", "missing"] as const;
 type StandIn = (typeof standIns)[number];
 
-/** A file was not what had been written there, and was moved aside. */
+/** Describes a corrupt file that was moved to the `damaged` folder. */
 export interface Found {
   readonly path: string;
   readonly aside: string;
   readonly standIn: StandIn;
 }
 
-/** Remembers damaged files until a person says that they have seen it, over restarts and for every process of the user. */
+/**
+ * Records corrupt files until the user acknowledges them. The records survive restarts and are shared by all of the
+ * user's processes.
+ */
 export interface DamageLog {
   note(found: Found): void;
-  /** Reported until this process ends; it cannot be acknowledged. */
+  /**
+   * Records a file written by a newer version. The notice cannot be acknowledged and lasts until this process exits.
+   */
   noteNewer(newer: NewerFormatError): void;
-  /** Oldest first. */
+  /** Returns the unacknowledged notices, oldest first. */
   unseen(): readonly Damage[];
   acknowledge(damageId: string): void;
 }
@@ -28,7 +36,8 @@ export interface DamageLog {
 const damagedFolder = "damaged";
 
 /**
- * One empty file a damage, beside what was moved aside and named after it, so that it is kept even where hardly anything can be written:
+ * Creates the corruption log. Each notice is an empty marker file named after the moved file, so that it can be saved
+ * even on a nearly full disk:
  * ```
  * damaged/inventory.json.1790000000000
  * damaged/inventory.json.1790000000000.copy-before
@@ -36,7 +45,7 @@ const damagedFolder = "damaged";
  */
 export function createDamageLog(directory: string, changed: () => void): DamageLog {
   const folder = join(directory, damagedFolder);
-  /** What could not be kept on the disk is told for as long as this process lives. */
+  /** Notices that could not be written to disk are kept in memory until this process exits. */
   const unkept = new Set<string>();
   const newerFiles = new Map<string, Damage>();
   const names = (): readonly string[] =>
@@ -48,7 +57,7 @@ export function createDamageLog(directory: string, changed: () => void): DamageL
         mkdirSync(folder, { recursive: true, mode: 0o700 });
         writeFileSync(join(folder, name), "", { mode: 0o600 });
       } catch {
-        // Told all the same; what keeps it from the disk is said wherever something is to be written.
+        // Report the notice from memory. The disk error itself is reported by any other write that fails.
         unkept.add(name);
       }
       changed();
@@ -74,7 +83,7 @@ export function createDamageLog(directory: string, changed: () => void): DamageL
   };
 }
 
-/** Puts a damaged file where nothing overwrites it, and says where that is. */
+/** Moves a corrupt file to the `damaged` folder under a timestamped name, and returns its new path. */
 export function moveAside(path: string, nowMs: number): string {
   const aside = join(dirname(path), damagedFolder, `${basename(path)}.${nowMs}`);
   mkdirSync(dirname(aside), { recursive: true, mode: 0o700 });
@@ -82,7 +91,7 @@ export function moveAside(path: string, nowMs: number): string {
   return aside;
 }
 
-/** Whether the file was ever moved aside. */
+/** Returns true if the file has ever been moved to the `damaged` folder. */
 export function wasMovedAside(path: string): boolean {
   return namesIn(join(dirname(path), damagedFolder)).some((name) => name.startsWith(`${basename(path)}.`));
 }
@@ -108,7 +117,10 @@ function timeOf(name: string): number {
   return Number(/\.(\d+)\.[a-z-]+$/.exec(name)?.[1] ?? 0);
 }
 
-/** After the settings were damaged nothing is recovered until a person says so, whatever they said before. */
+/**
+ * Builds the notice for a marker file. If the preferences were corrupt, recoveries stay disabled until the user enables
+ * them again, whatever the earlier setting was.
+ */
 function told(directory: string, folder: string, name: string): Damage {
   const standIn = standInOf(name) ?? "nothing";
   const movedName = name.slice(0, -standIn.length - 1);

@@ -2,11 +2,14 @@ import { appendFileSync, existsSync, readFileSync, renameSync, statSync } from "
 import { redactAll } from "../../contract/logic/redact";
 import { currentFormat } from "../files/format-version";
 
-/** What the core did, a line of JSON each, for a person who looks for the cause of a fault. Off unless a person wants it. */
+/**
+ * A troubleshooting log of the core process's activity, with one JSON object per line. Disabled unless the user turns
+ * it on.
+ */
 export interface DebugLog {
-  /** Never throws: a full disk must not keep clusters from being read. */
+  /** Appends an event. Never throws, because a full disk must not stop cluster monitoring. */
   note(event: string, facts: Readonly<Record<string, unknown>>): void;
-  /** Oldest first, and why it is not whole where it is not. */
+  /** Returns the lines, oldest first. `problem` explains why the log is incomplete, if it is. */
   read(): { readonly lines: readonly string[]; readonly problem: string | null };
 }
 
@@ -14,11 +17,14 @@ export interface DebugLogParts {
   readonly path: string;
   readonly isOn: () => boolean;
   readonly nowMs: () => number;
-  /** Of one file; the one before it is kept as `<path>.1`, and nothing older. */
+  /** The maximum size of one file. The previous file is kept as `<path>.1`, and older ones are discarded. */
   readonly maxBytes: number;
 }
 
-/** Lines read `{"at":"2026-01-31T03:00:00.000Z","event":"request","name":"fleet:read","tookMs":3,"format":3}`, with secrets taken out. */
+/**
+ * Creates the debug log. Secrets are redacted. A line looks like
+ * `{"at":"2026-01-31T03:00:00.000Z","event":"request","name":"fleet:read","tookMs":3,"format":3}`.
+ */
 export function createDebugLog({ path, isOn, nowMs, maxBytes }: DebugLogParts): DebugLog {
   const before = `${path}.1`;
   let problem: string | null = null;

@@ -5,7 +5,10 @@ import { writeWhole } from "./durable-file";
 import { directoryMarker } from "./newer-data";
 import { NewerFormatError } from "./store-error";
 
-/** Records this version's format for the whole directory, before a file in it is written. Throws StoreError, also if it is newer. */
+/**
+ * Records the current format version for the data directory. Call it before writing any file there. Throws StoreError
+ * if the write fails or the directory has a newer format.
+ */
 export function markDirectory(directory: string): void {
   const path = join(directory, directoryMarker);
   const marker = existsSync(path) ? parseMarker(readFileSync(path, "utf8")) : {};
@@ -14,7 +17,7 @@ export function markDirectory(directory: string): void {
   if (format < currentFormat) writeWhole(path, `${JSON.stringify(stampFormat(marker, currentFormat))}\n`);
 }
 
-/** A corrupt marker is written again: it holds no user data, and every file carries its own format too. */
+/** A corrupt marker is simply rewritten, because it holds no user data and every file also records its own format. */
 function parseMarker(text: string): object {
   try {
     const marker: unknown = JSON.parse(text);

@@ -24,34 +24,39 @@ import { NewerFormatError, StoreError } from "./store-error";
 
 export { StoreError };
 
-/** One JSON document on disk, checked against its schema whenever it is read or written. */
+/** A JSON document on disk, validated against its schema on every read and write. */
 export interface Document<T> {
-  /** The same object until what is on the disk is another. */
+  /** Returns the current value. The same object is returned until the file changes. */
   read(): T;
-  /** What was asked for, whatever was there. Rejects with StoreError, as `update` does; what was there is still there then. */
+  /**
+   * Replaces the document. Like `update`, rejects with StoreError on failure and leaves the previous content intact.
+   */
   write(value: T): Promise<void>;
-  /** From what is on the disk now, which another process may have written since; no other can come in between. */
+  /** Applies `change` to the latest content on disk, under a lock that excludes other processes. */
   update(change: (now: T) => T): Promise<T>;
 }
 
-/** What is done about a file that is not what was written there. */
+/** Options for handling a document that is corrupt or has a different format version. */
 export interface DamageCare<T> {
   readonly nowMs: () => number;
   readonly noted: (found: Found) => void;
-  /** What stands in for a damaged file, made of the copy before it or of the standard, until a value is written again. */
+  /** Adjusts the backup or default value that replaces a corrupt file. Applies until a new value is written. */
   readonly standIn?: (value: T) => T;
-  /** A newer version replaced the file while this one runs. The last value is still served, and writes are refused. */
+  /**
+   * Called if a newer version replaces the file while this process is running. Reads still return the last value, and
+   * writes are refused.
+   */
   readonly notedNewer?: (newer: NewerFormatError) => void;
   /** Called before anything is written; throws StoreError to refuse the write. */
   readonly beforeWrite?: () => void;
-  /** The format of this file, if it does not follow `currentFormat`. */
+  /** The file's format version, if it is versioned separately from `currentFormat`. */
   readonly format?: number;
 }
 
 /**
- * Opens a document. General settings libraries replace their file with a truncated one on a full disk and report success, so this writes
- * aside, reads back and compares before it takes the place of the old file, and keeps the copy before as `.bak`.
- * Throws NewerFormatError if a newer version wrote the file.
+ * Opens a JSON document. Each write goes to a temporary file, is read back and compared, and then replaces the old
+ * file, which is kept as `.bak`. Common settings libraries instead save a truncated file on a full disk and report
+ * success. Throws NewerFormatError if a newer version wrote the file.
  */
 export function openDocument<T>(path: string, schema: z.ZodType<T>, standard: T, care: DamageCare<T>): Document<T> {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
@@ -103,7 +108,7 @@ function tryLock(path: string): Lock {
   }
 }
 
-/** Changes whenever another file took the path's place. */
+/** Returns a fingerprint (inode, size and modification time) that changes whenever the file is replaced. */
 function stampOf(path: string): string {
   const stat = statSync(path, { throwIfNoEntry: false, bigint: true });
   return stat === undefined ? "" : `${stat.ino} ${stat.size} ${stat.mtimeNs}`;
@@ -112,7 +117,10 @@ function stampOf(path: string): string {
 const lockTries = 40;
 const lockPauseMs = 25;
 
-/** A write takes a few milliseconds, so another process's lock is waited out; everything else goes on meanwhile. */
+/**
+ * Acquires the document's lock. A write takes only a few milliseconds, so this waits asynchronously if another process
+ * holds the lock.
+ */
 async function lockFor(path: string): Promise<() => void> {
   for (let left = lockTries; ; left -= 1) {
     const lock = tryLock(path);
@@ -129,17 +137,23 @@ async function lockFor(path: string): Promise<() => void> {
 }
 
 interface Parsed<T> {
-  /** The JSON as it is on disk, with the keys that this version does not know. */
+  /** The JSON as stored on disk, including keys that this version does not recognize. */
   readonly stored: unknown;
   readonly known: T;
 }
 
-/** An empty file that exists while the backup stands in for the file, so that the fallback is reported once. */
+/**
+ * Returns the path of an empty marker file that exists while the backup is in use, so that the fallback is reported
+ * only once.
+ */
 function backupInUse(path: string): string {
   return `${path}.bak.in-use`;
 }
 
-/** The file, else its backup, else the default. A corrupt file is moved aside, never overwritten, and every fallback is reported. */
+/**
+ * Loads the file, falling back to its backup and then to the default. A corrupt file is moved aside, never overwritten,
+ * and every fallback is reported.
+ */
 function load<T>(
   path: string,
   schema: z.ZodType<T>,
@@ -174,7 +188,10 @@ function markBackupInUse(path: string): void {
   }
 }
 
-/** Null if the file is missing or corrupt. Throws NewerFormatError. */
+/**
+ * Parses a document. Returns null if the file is missing or corrupt, and throws NewerFormatError if a newer version
+ * wrote it.
+ */
 function parseFile<T>(path: string, schema: z.ZodType<T>, supported: number): Parsed<T> | null {
   if (!existsSync(path)) return null;
   try {
@@ -189,14 +206,14 @@ function parseFile<T>(path: string, schema: z.ZodType<T>, supported: number): Pa
   }
 }
 
-/** Puts a text in the place of one of Evenkeel's own files and keeps the copy before as `.bak`; either the old or the new one is there whole. */
+/** Atomically replaces one of Evenkeel's own files, and keeps the previous version as `.bak`. */
 export function replace(path: string, text: string): void {
   place(path, `${path}.new`, Buffer.from(text), true);
 }
 
 /**
- * The same for a user's file: nothing beside it is touched and no copy is left. A symbolic link stays, and its target is written.
- * A device or a pipe, such as /dev/stdout, is written to and not replaced.
+ * Atomically writes a user's file, without leaving a backup or changing any other file. A symbolic link is preserved
+ * and its target is written. A device or pipe, such as /dev/stdout, is written to directly.
  */
 export function writeWhole(path: string, content: string | Uint8Array): void {
   try {
@@ -212,7 +229,7 @@ export function writeWhole(path: string, content: string | Uint8Array): void {
   }
 }
 
-/** Unlike realpath, this also follows a link whose target does not exist yet. */
+/** Resolves symbolic links. Unlike realpath, this also follows a link whose target does not exist yet. */
 function followLinks(path: string): string {
   if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return path;
   return followLinks(resolve(realpathSync(dirname(path)), readlinkSync(path)));

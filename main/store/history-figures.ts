@@ -3,7 +3,10 @@ import type { Figure } from "../../contract/model/figure";
 import { levelPlaces, seriesId } from "../../contract/model/history";
 import { listClusterMetrics } from "../../contract/logic/metrics";
 
-/** Every number of an assessment by its series. What is missing is left out, so that it becomes a gap. */
+/**
+ * Returns every numeric metric of an assessment, keyed by series ID. Missing values are omitted, so that they appear as
+ * gaps.
+ */
 export function figuresOf(assessment: Assessment): ReadonlyMap<string, number> {
   const figures = new Map<string, number>();
   const add = (series: string, figure: Figure): void => {

@@ -2,13 +2,16 @@ import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import type { HourRange } from "../../contract/model/history";
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
-/** Beside the rings of `history.ts`, in the same table. */
+/** The ring number for hourly data, which shares a table with the three rings in metrics.ts. */
 const ring = 3;
-/** Five weeks, so that a weekday has others to be compared with; in whole days, so that a time of day keeps its slots. */
+/**
+ * Five weeks of hourly slots, so that a weekday can be compared with earlier ones. A whole number of days keeps each
+ * time of day in the same slots.
+ */
 const slots = 5 * 7 * 24;
-/** The minutes are kept for a day. */
+/** Per-minute data is kept for one day. */
 const minuteSlots = 24 * 60;
-/** An hour of which less was read is none. */
+/** An hour with fewer minutes of data than this is not stored. */
 const leastMinutes = 30;
 
 const makeHour = `
@@ -23,8 +26,8 @@ const makeHour = `
     at = excluded.at, low = excluded.low, high = excluded.high, total = excluded.total, count = excluded.count`;
 
 /**
- * Gives the hours of a series, by its id, around this time of day. They are made from its minutes when somebody asks, so that a cycle writes
- * nothing for them.
+ * Creates a reader that returns a series' hourly ranges around the current time of day. Hours are aggregated from
+ * minutes on demand, so polling writes nothing for them.
  */
 export function hoursIn(database: DatabaseSyncInstance): (id: number, nowMs: number) => readonly HourRange[] {
   const make = database.prepare(makeHour);

@@ -5,9 +5,10 @@ const fullShare = 0.8;
 const alwaysKeptMs = 3_600_000;
 
 /**
- * The rings of a large fleet do not all fit, and a full file takes no step of now. So near its end the figures of members and hosts give a
- * quarter away, `count` series in turn: the finest steps first, since forecasts need the coarse ones, and of those the oldest.
- * The last hour stays, and so does what is kept of a cluster as a whole, such as its level.
+ * Creates a function that frees space when the database is nearly full, because a large fleet's rings do not all fit
+ * and a full file rejects new samples. Each call deletes a quarter of the rows of the next `count` member and host
+ * series. The finest resolution goes first, oldest first, because forecasts need the coarse data. The last hour and
+ * cluster-wide series, such as the health level, are always kept.
  */
 export function roomIn(database: DatabaseSyncInstance, maxBytes: number): (count: number, nowMs: number) => void {
   const next = database.prepare(

@@ -8,17 +8,17 @@ import { hoursIn } from "./history-hours";
 import { roomIn } from "./history-room";
 import { inTransaction, openSqlite } from "./sqlite-file";
 
-/** The numbers of the past, kept in rings of fixed length: it never grows beyond them. */
+/** Stores metric history in fixed-length ring buffers, so that its size is bounded. */
 export interface HistoryStore {
-  /** Takes an assessment's numbers; nothing is written before the next `flush`, so a cycle never waits for the disk. */
+  /** Buffers an assessment's metrics in memory until the next `flush`, so that polling never waits for the disk. */
   note(assessment: Assessment): void;
-  /** Writes what was noted. Never rejects: what goes wrong is the `problem` of the next answer. */
+  /** Writes the buffered samples. Never rejects: a failure is reported as the `problem` of the next read. */
   flush(): Promise<void>;
-  /** `paceMs` is how far apart readings are meant to be; a wider distance is a gap. */
+  /** Reads series from `fromMs` until now. `paceMs` is the expected poll interval, which is used to detect gaps. */
   read(clusterId: string, series: readonly string[], fromMs: number, paceMs: number): Promise<History>;
-  /** By series, the means of whole days back from now; the first is 0. */
+  /** Returns each series' daily means, counted back from now. The most recent day is day 0. */
   days(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly DayMean[]>>;
-  /** By series, the hours around this time of day over the last weeks. */
+  /** Returns each series' hourly ranges around the current time of day over the last few weeks. */
   hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourRange[]>>;
   forget(clusterId: string): Promise<void>;
   close(): Promise<void>;
@@ -30,7 +30,7 @@ export interface HistoryParts {
   readonly maxBytes: number;
 }
 
-/** Fine and short to coarse and long. */
+/** The ring buffers, from the finest resolution and shortest retention to the coarsest and longest. */
 const rings = [
   { stepMs: 10_000, slots: 360 },
   { stepMs: 60_000, slots: 1_440 },
@@ -39,11 +39,11 @@ const rings = [
 const dayMs = 86_400_000;
 const flushEveryMs = rings[0].stepMs;
 const longestMs = Math.max(...rings.map(({ stepMs, slots }) => stepMs * slots));
-/** Of one flush: the core waits while they are taken out. */
+/** The maximum number of expired series deleted per flush, because the deletion blocks the core process. */
 const sweptAtOnce = 8;
-/** A series that is shortened gives more room than so many new points take. */
+/** Pruning one series frees more space than this many new points need. */
 const pointsForOneShortened = 8;
-/** Series whose hours are read before the core goes on with something else. */
+/** The number of series whose hourly data is read before yielding to the event loop. */
 const askedAtOnce = 50;
 
 const layout = `
@@ -56,12 +56,12 @@ const layout = `
     PRIMARY KEY (series, ring, slot)
   ) STRICT, WITHOUT ROWID;`;
 
-/** The file of an older version did not keep when a series was last seen. */
+/** Migrates a database from an older version, which did not record when each series was last updated. */
 const addNewest = `
   ALTER TABLE series ADD COLUMN newest INTEGER;
   UPDATE series SET newest = (SELECT max(at) FROM step WHERE step.series = series.id AND ring = ${rings.length - 1});`;
 
-/** A slot of the ring is overwritten by a later step, and added to by the same one. */
+/** Merges a sample into its ring slot if the slot holds the same time step, and overwrites the slot otherwise. */
 const addToStep = `
   INSERT INTO step (series, ring, slot, at, low, high, total, count) VALUES (?, ?, ?, ?, ?, ?, ?, ?)
   ON CONFLICT DO UPDATE SET
@@ -95,16 +95,20 @@ interface Open {
 }
 
 /**
- * Series that had not been seen for longer than a ring is when the last of all was seen before this start. Not by the clock, which may be
- * days ahead or may have stood still with the desktop: by it everything would be long gone.
+ * The expired series: those last updated more than the longest retention period before the newest sample that existed
+ * at startup. The current time is not used, because a wrong clock or a long shutdown would make every series look
+ * expired.
  */
 interface LongGone {
   readonly beforeMs: number;
-  /** One that is seen again is taken out. */
+  /** A series is removed from this set when it receives a new sample. */
   readonly ids: Set<number>;
 }
 
-/** Opens the file when it is first needed, so that neither the start nor a machine without the native module waits or fails for it. */
+/**
+ * Creates the metric history store. The database is opened on first use, so that startup is not delayed and does not
+ * fail if the native SQLite module is missing.
+ */
 export function createHistory(parts: HistoryParts): HistoryStore {
   let noted = new Map<string, Noted>();
   let opening: Promise<Open> | null = null;
@@ -123,7 +127,7 @@ export function createHistory(parts: HistoryParts): HistoryStore {
     });
     return opening;
   };
-  /** What goes wrong with the past is said where the past is shown; nothing else may suffer from it. */
+  /** Storage errors are reported only where history is displayed, and must not affect anything else. */
   const attempt = async (work: (store: Open) => void): Promise<void> => {
     try {
       work(await opened());
@@ -208,10 +212,10 @@ function stepOf(atMs: number, stepMs: number): number {
   return Math.floor(atMs / stepMs) * stepMs;
 }
 
-/** Who asks for the last hour asks a moment before it is answered. */
+/** A tolerance for request latency, so that a request for the last hour still fits the one-hour ring. */
 const onTheWayMs = 30_000;
 
-/** The finest ring that reaches as far back as is asked. */
+/** Returns the finest ring that covers the requested time span. */
 function ringFor(spanMs: number): 0 | 1 | 2 {
   if (spanMs - onTheWayMs <= rings[0].stepMs * rings[0].slots) return 0;
   return spanMs - onTheWayMs <= rings[1].stepMs * rings[1].slots ? 1 : 2;
@@ -234,7 +238,7 @@ function prepare(database: DatabaseSyncInstance, { nowMs, maxBytes }: HistoryPar
   const keepsNewest = database.prepare("SELECT 1 FROM pragma_table_info('series') WHERE name = 'newest'");
   if (keepsNewest.get() === undefined)
     inTransaction(database, () => {
-      // Another process may have been first.
+      // Check again inside the transaction, because another process may have migrated the database first.
       if (keepsNewest.get() === undefined) database.exec(addNewest);
     });
   return {
@@ -257,7 +261,7 @@ function prepare(database: DatabaseSyncInstance, { nowMs, maxBytes }: HistoryPar
 }
 
 function longGoneOf(database: DatabaseSyncInstance, nowMs: number): LongGone {
-  // What was seen in the future was seen by a clock that was wrong.
+  // Ignore timestamps in the future, which were recorded with a wrong clock.
   const lastSeen = database.prepare("SELECT max(newest) AS atMs FROM series WHERE newest <= ?");
   const { atMs } = lastSeen.get(nowMs) as { atMs: number | null };
   const beforeMs = (atMs ?? 0) - longestMs;
@@ -266,9 +270,9 @@ function longGoneOf(database: DatabaseSyncInstance, nowMs: number): LongGone {
 }
 
 /**
- * What has a place already before what needs a new one, each cluster for itself and, where that does not fit, each series: what is new in
- * one cluster must not cost the others their points when the file is full. Not by savepoints, because a full file ends the whole
- * transaction. Throws the last problem once everything was tried.
+ * Writes existing series before new ones, in one transaction per cluster and, if that fails, one per series. On a full
+ * database, one cluster's new series thus cannot displace other clusters' points. Savepoints would not work, because a
+ * full database aborts the whole transaction. Throws the last error after everything has been tried.
  */
 function writeAll(store: Open, batch: readonly Noted[]): void {
   const problems: unknown[] = [];
@@ -291,7 +295,7 @@ function writeAll(store: Open, batch: readonly Noted[]): void {
             tried(() => write(store, ofSeries), failed);
         },
       );
-  // After what was seen now, which is then no longer among them.
+  // Delete expired series last, because the writes above may have made some of them current again.
   tried(() => sweep(store), failed);
   if (problems.length > 0) throw problems.at(-1);
 }
@@ -319,12 +323,12 @@ function write(store: Open, points: readonly Noted[]): void {
   });
 }
 
-/** Series whose members or figures are long gone make room for others. */
+/** Deletes a batch of expired series, whose members or metrics no longer exist, to free space. */
 function sweep({ database, longGone }: Open): void {
   const ids = [...longGone.ids].slice(0, sweptAtOnce);
   if (ids.length === 0) return;
   inTransaction(database, () => {
-    // Another process may have seen it since.
+    // Check the timestamp again, because another process may have updated the series.
     const dropSeries = database.prepare("DELETE FROM series WHERE id = ? AND newest < ?");
     const dropSteps = database.prepare("DELETE FROM step WHERE series = ?");
     for (const id of ids) if (dropSeries.run(id, longGone.beforeMs).changes > 0) dropSteps.run(id);
@@ -332,7 +336,7 @@ function sweep({ database, longGone }: Open): void {
   for (const id of ids) longGone.ids.delete(id);
 }
 
-/** Gives the id of the series, which has a step of the coarsest ring at this time from now on. */
+/** Returns the ID of a series, creating the series if necessary, and updates the time at which it was last seen. */
 function seen(store: Open, { clusterId, series, atMs }: Noted): number {
   const found = store.findSeries.get(clusterId, series) as { id: number; newest: number | null } | undefined;
   const id = found?.id ?? Number(store.addSeries.run(clusterId, series).lastInsertRowid);
@@ -349,7 +353,7 @@ function pointsOf(store: Open, clusterId: string, series: string, ring: number, 
   return rows.map(({ at, low, mean, high }) => ({ atMs: at, low, mean, high }));
 }
 
-/** They gave way in a full file, and the coarser steps reach further back. */
+/** Returns true if the series' per-minute data was pruned, so that the coarser ring reaches further back. */
 function lacksMinutes(store: Open, clusterId: string, series: string, fromMs: number): boolean {
   const firstOf = (ring: number): number => pointsOf(store, clusterId, series, ring, fromMs)[0]?.atMs ?? Infinity;
   return firstOf(1) - firstOf(2) > 2 * rings[2].stepMs;

@@ -5,11 +5,19 @@ import { assessmentSchema, type Assessment } from "../../contract/model/assessme
 import { sentence, type Sentence } from "../../contract/i18n/message";
 import { openSqlite, refuseIfUpgraded, usedBytes } from "./sqlite-file";
 
-/** What was known of every cluster at many moments, whole: a past moment is shown by the same pages as now. */
+/**
+ * Stores complete historical assessments of every cluster, so that the pages that show the present can also show an
+ * earlier time.
+ */
 export interface KnownThen {
-  /** Keeps it where something is other than before, as of when that began, and else now and then; no cycle waits for it. */
+  /**
+   * Saves the assessment in the background. If something changed, it is saved as of `changedAtMs`; otherwise at most
+   * one is saved every ten minutes.
+   */
   note(assessment: Assessment, changedAtMs: number | null): void;
-  /** The last that was kept until that moment, or null; and why there may be more that could not be kept or read. */
+  /**
+   * Returns the last assessment saved at or before `atMs`, or null. `problem` explains why assessments may be missing.
+   */
   read(
     clusterId: string,
     atMs: number,
@@ -25,7 +33,10 @@ export interface KnownThenParts {
 }
 
 const everyMs = 10 * 60_000;
-/** Counted, not timed: a clock that leaps costs nothing. Eight days without a change, and the changes of a year. */
+/**
+ * Retention per cluster is by count, not by age, so a clock jump deletes nothing. This covers eight days of periodic
+ * assessments and about a year of changes.
+ */
 const mostKept = { regular: 1_152, change: 3_000 };
 const fullShare = 0.9;
 
@@ -37,11 +48,14 @@ const layout = `
 const pack = promisify<string, Buffer>(deflateRaw);
 const unpack = promisify<Uint8Array, Buffer>(inflateRaw);
 
-/** Opens its file when it is first needed. What goes wrong with it is told to who looks back, and costs nothing else. */
+/**
+ * Creates the store of historical assessments. The database is opened on first use. Errors are reported only when
+ * history is read, and affect nothing else.
+ */
 export function createKnownThen(parts: KnownThenParts): KnownThen {
   const keptAt = new Map<string, number>();
   let opening: Promise<DatabaseSyncInstance> | null = null;
-  /** One after the other, in the order in which they were read. */
+  /** Writes run sequentially, in poll order. */
   let work: Promise<void> = Promise.resolve();
 
   let problem: Sentence | null = null;
@@ -64,7 +78,7 @@ export function createKnownThen(parts: KnownThenParts): KnownThen {
   const keep = async (assessment: Assessment, changedAtMs: number | null): Promise<void> => {
     const { clusterId, takenAt } = assessment;
     const kind = changedAtMs === null ? "regular" : "change";
-    // Of raw answers only those of findings are kept, with the past.
+    // Raw responses are omitted here. The event history stores those that support a finding.
     const told = await pack(JSON.stringify({ ...assessment, evidence: [], recoveries: [] }));
     const database = await opened();
     refuseIfUpgraded(database);
@@ -90,7 +104,7 @@ export function createKnownThen(parts: KnownThenParts): KnownThen {
         .then(() => keep(assessment, changedAtMs))
         .catch((error: unknown) => {
           problem = failed(error);
-          // Tried again with the next reading.
+          // Retry at the next poll.
           keptAt.delete(clusterId);
         });
     },
@@ -101,7 +115,7 @@ export function createKnownThen(parts: KnownThenParts): KnownThen {
           .prepare("SELECT told FROM known WHERE cluster = ? AND taken <= ? ORDER BY taken DESC LIMIT 1")
           .get(clusterId, atMs) as { told: Uint8Array } | undefined;
         if (row === undefined) return { assessment: null, problem };
-        // Another version may have kept it otherwise.
+        // Validate the row, because another version may have stored a different shape.
         const read = assessmentSchema.safeParse(JSON.parse((await unpack(row.told)).toString()));
         return { assessment: read.success ? read.data : null, problem };
       } catch (error) {
@@ -122,7 +136,7 @@ export function createKnownThen(parts: KnownThenParts): KnownThen {
   };
 }
 
-/** The oldest of all clusters give way. */
+/** Deletes the oldest assessments across all clusters if the database is nearly full. */
 function makeRoom(database: DatabaseSyncInstance, maxBytes: number): void {
   if (usedBytes(database) <= fullShare * maxBytes) return;
   const { count } = database.prepare("SELECT count(*) AS count FROM known").get() as { count: number };

@@ -3,30 +3,40 @@ import { hostname } from "node:os";
 import { currentFormat } from "../files/format-version";
 import { writeSynced } from "../files/synced";
 
-/** Who holds a lock. `startedAt` tells a process from a later one with the same number; null where the system does not say. */
+/**
+ * The process that holds a lock. `startedAt` distinguishes it from a later process with the same PID, and is null if
+ * the system does not report start times.
+ */
 export interface Holder {
   readonly host: string;
-  /** Of the machine, whatever it is called; null where it has none, or an earlier version wrote the lock. */
+  /**
+   * The machine ID, which is independent of the host name. Null if the machine has none or an older version wrote the
+   * lock.
+   */
   readonly machine: string | null;
-  /** Of the machine's start, which no other machine has; null where the system does not say, or an earlier version wrote the lock. */
+  /**
+   * The boot ID, which is unique even among cloned machines. Null if the system does not report it or an older version
+   * wrote the lock.
+   */
   readonly boot: string | null;
   readonly pid: number;
   readonly startedAt: string | null;
-  /** Tells two holders in one process apart. */
+  /** Distinguishes two holders within one process. */
   readonly token: string;
 }
 
 export type Lock =
   | { readonly kind: "held"; readonly release: () => void }
-  /** Null: a later version wrote it, in words that are not known here. */
+  /** `by` is null if a newer version wrote the lock in an unrecognized format. */
   | { readonly kind: "busy"; readonly by: Holder | null };
 
 /**
- * Takes the lock that a file stands for, at once or not at all. A lock whose process is gone is taken over; one of another machine is not,
- * because nothing can be told of its process from here. Throws where the disk is full or may not be written, and leaves nothing behind.
+ * Tries to acquire a lock file without waiting. A lock whose process has exited is taken over, unless it belongs to
+ * another machine, whose processes cannot be checked. Throws if the disk is full or not writable, and leaves no files
+ * behind.
  */
 export function takeLock(path: string, token: string): Lock {
-  // Looked at first: whoever waits for a lock would else write to the disk at every try.
+  // Check the lock first, so that a waiting caller does not write to the disk on every attempt.
   const now = textOf(path);
   if (now !== null && isBusy(now)) return { kind: "busy", by: holderIn(now) };
   const self: Holder = {
@@ -39,7 +49,8 @@ export function takeLock(path: string, token: string): Lock {
   };
   const own = `${path}.${token}`;
   try {
-    // On the disk before it has its name: no power cut can leave a lock that does not say whose it is.
+    // Flush the content before linking the file into place, so that a power failure cannot leave a lock without an
+    // owner.
     writeSynced(own, Buffer.from(JSON.stringify({ ...self, format: currentFormat })));
     for (let attempt = 0; attempt < 3; attempt += 1) {
       if (linked(own, path)) return { kind: "held", release: () => release(path, token) };
@@ -54,7 +65,7 @@ export function takeLock(path: string, token: string): Lock {
   }
 }
 
-/** Whether a running process holds the lock. Writes nothing. */
+/** Returns true if a running process holds the lock. Writes nothing. */
 export function isLockHeld(path: string): boolean {
   const text = textOf(path);
   return text !== null && isBusy(text);
@@ -62,7 +73,7 @@ export function isLockHeld(path: string): boolean {
 
 function linked(own: string, path: string): boolean {
   try {
-    // Unlike a rename a link fails where there is something already, and the file is whole from its first moment.
+    // Unlike a rename, a hard link fails if the target exists, and the lock file appears with its complete content.
     linkSync(own, path);
     return true;
   } catch (error) {
@@ -71,7 +82,7 @@ function linked(own: string, path: string): boolean {
   }
 }
 
-/** Between reading a stale lock and moving it away another process may have put its own there; that one goes back. */
+/** Removes a stale lock. If another process has replaced it since it was read, that process's lock is restored. */
 function takeAway(path: string, aside: string, stale: string): void {
   try {
     renameSync(path, aside);
@@ -115,8 +126,8 @@ function isBusy(text: string): boolean {
 }
 
 /**
- * Empty, filled with zeros or cut short: a lock is whole before it has its name, so only a power cut leaves such a one, written by an earlier
- * version, and ends its holder as well.
+ * Returns true if the lock file is empty, zero-filled or truncated. Such a file can only come from an older version
+ * after a power failure, so its holder is no longer running.
  */
 function isLeftover(text: string): boolean {
   try {
@@ -134,7 +145,7 @@ function isThere(holder: Holder): boolean {
   try {
     process.kill(pid, 0);
   } catch (error) {
-    // EPERM: it is there and belongs to somebody else.
+    // Only ESRCH means that the process has exited. EPERM means that it exists but belongs to another user.
     if ((error as NodeJS.ErrnoException).code === "ESRCH") return false;
   }
   const now = startOf(pid);
@@ -142,8 +153,9 @@ function isThere(holder: Holder): boolean {
 }
 
 /**
- * A machine may be named anew, as by DHCP, and keeps its id; but machines cloned from one image share theirs, and may share a home. Under
- * another name it is this one only where the start is the same as well.
+ * Returns true if the holder is on another machine. A machine keeps its ID when it is renamed, for example by DHCP, but
+ * clones of one image share an ID and may share a home directory. If the host name differs, the boot ID must therefore
+ * match too.
  */
 function isElsewhere({ host, machine, boot }: Holder): boolean {
   const here = machineId();
@@ -151,7 +163,7 @@ function isElsewhere({ host, machine, boot }: Holder): boolean {
   return machine === null || boot === null || machine !== here || boot !== bootId();
 }
 
-/** systemd's id of this installation; an image that was never started says `uninitialized`. */
+/** Returns the systemd machine ID, or null. An image that has never booted contains `uninitialized` instead. */
 function machineId(): string | null {
   return /^[0-9a-f]{32}$/.exec(textOf("/etc/machine-id")?.trim() ?? "")?.[0] ?? null;
 }
@@ -161,7 +173,8 @@ function bootId(): string | null {
 }
 
 /**
- * When a process began, in the kernel's own ticks since its boot; null where there is no /proc, or the process is gone or a zombie.
+ * Returns a process's start time in clock ticks since boot. Returns null if there is no /proc, or the process has
+ * exited or is a zombie.
  * ```
  * 4711 (node) S 1 4711 4711 0 -1 4194304 … 8835217 …
  * ```

@@ -3,9 +3,12 @@ import { join } from "node:path";
 import { currentFormat, readFormat } from "../files/format-version";
 import { NewerFormatError } from "./store-error";
 
-/** Holds the format of the directory as a whole, which covers empty lists and files that only a later version knows. */
+/**
+ * The file that records the format version of the whole data directory. It covers empty lists and files that only a
+ * later version knows about.
+ */
 export const directoryMarker = "format.json";
-/** secrets.json had a version before the other files, and counts on its own. */
+/** The format version of secrets.json, which was versioned before the other files and is numbered separately. */
 export const secretsFormat = 1;
 
 const documentName =
@@ -14,9 +17,9 @@ const logName = /^(?:journal(?:-\d+)?|by-itself|changes|certificates|host-keys|d
 const databaseName = /^(?:history|past|known)\.sqlite$/;
 
 /**
- * Finds a file of the data directory that a newer version wrote; null if there is none.
- * It only reads, takes no lock and opens no database, so the directory stays byte-identical.
- * A process that has a database open must skip them: on POSIX, closing any descriptor of a file drops SQLite's locks on it.
+ * Finds a file in the data directory that a newer version wrote, or returns null. It only reads, takes no lock and
+ * opens no database, so the directory stays byte-identical. A process with an open database must set `skipDatabases`,
+ * because on POSIX closing any descriptor of a file releases SQLite's locks on it.
  */
 export function findNewerData(directory: string, { skipDatabases = false } = {}): NewerFormatError | null {
   for (const name of (unlessUnreadable(() => readdirSync(directory)) ?? []).sort()) {
@@ -37,7 +40,7 @@ export function checkFile(directory: string, name: string): NewerFormatError | n
   return format !== null && format > supported ? new NewerFormatError(path, format, supported) : null;
 }
 
-/** A file that is missing or cannot be read shows no format. The store that opens it reports the error. */
+/** Returns null if the file is missing or unreadable. The store that opens the file reports that error. */
 function unlessUnreadable<T>(read: () => T): T | null {
   try {
     return read();
@@ -47,7 +50,10 @@ function unlessUnreadable<T>(read: () => T): T | null {
   }
 }
 
-/** 0 unless it may be above `supported`: the search spares parsing a long host list twice at every start. */
+/**
+ * Returns the format version of a JSON text, or 0 if it cannot exceed `supported`. The regular expression search avoids
+ * parsing a long host list twice at every start.
+ */
 function readJsonFormat(text: string, supported: number): number {
   const numbers = [...text.matchAll(/"format"\s*:\s*(\d+)/g)];
   if (!numbers.some(([, number]) => Number(number) > supported)) return 0;
@@ -59,10 +65,15 @@ function readJsonFormat(text: string, supported: number): number {
   }
 }
 
-/** No version appends to a newer version's lines, so they are at the end. The longest line, a run, is far shorter than this. */
+/**
+ * Only the end of a log is checked, because no version appends after a newer version's lines. The longest line, a
+ * recovery run, is far shorter than this.
+ */
 const logTailBytes = 2 ** 21;
 
-/** The highest format among the last lines of a log, whose JSON may follow a digest. */
+/**
+ * Returns the highest format version among the last lines of a log. Each line is JSON, optionally preceded by a digest.
+ */
 export function readLogFormat(path: string): number {
   const tail = withFile(path, (handle) => {
     const { size } = fstatSync(handle);
@@ -81,8 +92,9 @@ const walHeaderBytes = 32;
 const frameHeaderBytes = 24;
 
 /**
- * `PRAGMA user_version`, read from the bytes as https://sqlite.org/fileformat2.html describes them: opening the database, even read-only,
- * creates or changes its -wal and -shm files. After a crash the newest copy of page 1 is in the write-ahead log.
+ * Reads `PRAGMA user_version` directly from the file (https://sqlite.org/fileformat2.html), because opening the
+ * database, even read-only, creates or changes its -wal and -shm files. After a crash, the newest copy of page 1 is in
+ * the write-ahead log.
  */
 export function readDatabaseFormat(path: string): number {
   const inFile = unlessUnreadable(() => withFile(path, (handle) => readUserVersion(handle, 0))) ?? 0;
@@ -102,7 +114,7 @@ function readWalUserVersion(handle: number): number {
   let version = 0;
   for (let offset = walHeaderBytes; ; offset += frameHeaderBytes + header.readUInt32BE(8)) {
     const frame = readAt(handle, offset, frameHeaderBytes);
-    // Frames with another salt are left over from before the last checkpoint.
+    // Frames with a different salt are left over from before the last checkpoint.
     if (frame.length < frameHeaderBytes || !frame.subarray(8, 16).equals(salt)) return version;
     if (frame.readUInt32BE(0) === 1) version = readUserVersion(handle, offset + frameHeaderBytes);
   }

@@ -4,7 +4,7 @@ import { bySeverity } from "../../contract/logic/level";
 import { redactAll } from "../../contract/logic/redact";
 import type { EpisodeRow } from "./past-watch";
 
-/** An answer with which a finding began. */
+/** A raw probe response from the poll in which a finding first appeared. */
 export interface EvidenceRow {
   readonly clusterId: string;
   readonly fromMs: number;
@@ -12,7 +12,7 @@ export interface EvidenceRow {
   readonly detail: EvidenceDetail;
 }
 
-/** The answer of the last reading. */
+/** Looks up a raw probe response from the latest poll. */
 export type EvidenceOf = (evidenceId: EvidenceId) => EvidenceDetail | null;
 
 export const evidenceLayout = `
@@ -22,12 +22,15 @@ export const evidenceLayout = `
   ) STRICT;`;
 
 const mostBytes = { raw: 8_192, ask: 3_072, row: 12_288 };
-/** When a network goes, every host has a finding at once. */
+/** The maximum number of responses saved per poll, because a network outage raises a finding for every host at once. */
 const mostOfReading = 36;
-/** Of the file: answers never cost what happened its months. */
+/** The maximum fraction of the database used for evidence, so that evidence never displaces months of event history. */
 const mostShare = 1 / 3;
 
-/** Pure. Of the findings that begin: all of the worst, then one of each in turn. Without secrets, and cut. */
+/**
+ * Selects the evidence to save for new findings: all evidence of the most severe finding first, then one item from each
+ * other finding in turn. Secrets are redacted and long text is truncated.
+ */
 export function evidenceRows(changed: readonly EpisodeRow[], evidenceOf: EvidenceOf): readonly EvidenceRow[] {
   return changed
     .flatMap(({ clusterId, fromMs, overMs, told }) =>
@@ -40,7 +43,7 @@ export function evidenceRows(changed: readonly EpisodeRow[], evidenceOf: Evidenc
     .flatMap(({ clusterId, fromMs, id, level }) => {
       const whole = evidenceOf(id);
       if (whole === null) return [];
-      // More than is kept: a secret is known by what follows it, too.
+      // Redact more text than is saved, because a secret may be recognized by the text that follows it.
       const clean = redactAll({ ...whole, raw: cut(whole.raw, 2 * mostBytes.raw) });
       const detail = { ...clean, ask: cut(clean.ask, mostBytes.ask), raw: cut(clean.raw, mostBytes.raw) };
       return [{ clusterId, fromMs, isCritical: level === "critical", detail }];
@@ -52,7 +55,10 @@ function cut(text: string, bytes: number): string {
   return read === text.length ? text : `${text.slice(0, read)}…`;
 }
 
-/** Where there is no room, the cluster with the most answers gives its oldest away, those of outages last. */
+/**
+ * Saves evidence rows. When the limit is reached, the oldest rows of the cluster with the most evidence are deleted,
+ * those of critical findings last.
+ */
 export function keepEvidence(database: DatabaseSyncInstance, rows: readonly EvidenceRow[], fileBytes: number): void {
   if (rows.length === 0) return;
   const most = Math.floor((mostShare * fileBytes) / mostBytes.row);
@@ -69,7 +75,10 @@ export function keepEvidence(database: DatabaseSyncInstance, rows: readonly Evid
   }
 }
 
-/** Only of a finding that was so at that moment: the same question had other answers before. */
+/**
+ * Returns the saved evidence of a finding that was active at `atMs`. Evidence of earlier findings is ignored, because
+ * the same probe returned different responses then.
+ */
 export function evidenceAt(
   database: DatabaseSyncInstance,
   clusterId: string,

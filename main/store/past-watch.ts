@@ -4,18 +4,21 @@ import { mostEvidence, type Finding } from "../../contract/model/health";
 import type { LogLine } from "../../contract/model/logs";
 import type { Told } from "../../contract/model/past";
 
-/** A time in which a cluster was read again and again, and what is so of it now. */
+/** A period during which a cluster was polled continuously, with the episodes that are still open. */
 export interface Watch {
   readonly clusterId: string;
   readonly fromMs: number;
-  /** The last reading. */
+  /** The time of the latest poll. */
   readonly seenMs: number;
-  /** Readings further apart than this have a time between them in which nobody looked. */
+  /** Polls further apart than this leave a gap in monitoring and start a new period. */
   readonly gapMs: number;
   readonly open: ReadonlyMap<string, EpisodeRow>;
 }
 
-/** An episode as it is kept; one without an end lasts as long as its watch. */
+/**
+ * A stored episode: an interval during which a level, finding or role held. An episode without an end lasts as long as
+ * its monitoring period.
+ */
 export interface EpisodeRow {
   readonly clusterId: string;
   readonly watchMs: number;
@@ -25,20 +28,20 @@ export interface EpisodeRow {
   readonly told: Told;
 }
 
-/** The app may be started anew, or a slow cycle be late, without anybody calling it a gap. */
+/** An app restart or a slow poll shorter than this does not count as a gap. */
 const shortestGapMs = 60_000;
-/** The desktop's clock may be set back by this much without a new watch. */
+/** This computer's clock may be set back by this much without starting a new monitoring period. */
 const clockPlayMs = 2_000;
 
 interface Shown {
   readonly told: Told;
-  /** When it was seen first, where that is known better than by this reading. */
+  /** When the state was first seen, which may be earlier than this poll. */
   readonly sinceMs: number;
 }
 
 /**
- * Pure. The watch after one more reading, and the episodes that began or ended with it. A reading that shows something critical for the first
- * time proves nothing and changes nothing: the next one is a second away.
+ * Updates the monitoring period with one assessment, and returns the episodes that started or ended. An assessment with
+ * an unconfirmed critical finding is ignored, because the confirming poll follows a second later.
  */
 export function watchOn(
   before: Watch | null,
@@ -52,7 +55,10 @@ export function watchOn(
       : null;
   const fromMs = goesOn?.fromMs ?? takenAt;
   const shown = shownBy(assessment);
-  /** What this reading shows and the last one did not began in between, or now. */
+  /**
+   * A state that is new in this poll started when it was first seen, if that was after the previous poll, and otherwise
+   * now.
+   */
   const beganAt = ({ sinceMs }: Shown): number =>
     goesOn !== null && sinceMs > goesOn.seenMs && sinceMs < takenAt ? sinceMs : takenAt;
   const open = new Map<string, EpisodeRow>();
@@ -65,9 +71,10 @@ export function watchOn(
   }
   const levelFromMs = changed.find(({ told }) => told.kind === "level")?.fromMs ?? takenAt;
   for (const [key, row] of goesOn?.open ?? [])
-    // One level ends where the next begins, and what a member was with it: a server that is gone was no primary while that was confirmed.
+    // A level ends when the next level starts, and roles end at the same time: a failed server was no longer the
+    // primary while its failure was being confirmed.
     if (!shown.has(key)) changed.push({ ...row, overMs: row.told.kind === "finding" ? takenAt : levelFromMs });
-  // The pace of a large fleet is no whole number, and the file takes no other.
+  // Round up, because a large fleet's poll interval can be fractional and the database column is an integer.
   const gapMs = Math.ceil(Math.max(shortestGapMs, staleAfterMs));
   return { watch: { clusterId, fromMs, seenMs: takenAt, gapMs, open }, changed };
 }
@@ -98,7 +105,10 @@ function keyOf({ code, level, subject }: Finding): string {
 const minuteMs = 60_000;
 const mostLetters = 500;
 
-/** Pure. By the minute, so that a line is one row however often it is read, and a server that repeats itself fills nothing. They belong to no watch. */
+/**
+ * Converts recognized log lines to episode rows, which belong to no monitoring period. Rows are keyed by minute, so
+ * rereading a line or repeating a message adds no rows.
+ */
 export function rowsOfLines(clusterId: string, lines: readonly LogLine[]): readonly EpisodeRow[] {
   return lines
     .toSorted((one, other) => (one.at ?? 0) - (other.at ?? 0))
@@ -111,7 +121,8 @@ export function rowsOfLines(clusterId: string, lines: readonly LogLine[]): reado
           clusterId,
           watchMs: 0,
           key: `log ${member} ${explanation.code}`,
-          // Each of two failovers within a minute has its own.
+          // Lines that report the loss of the leader are keyed by second, so that two failovers within a minute get
+          // separate rows.
           fromMs: atMs - (atMs % (explanation.noticesLoss ? 1_000 : minuteMs)),
           overMs: atMs,
           told,

@@ -15,19 +15,22 @@ import {
 import { rowsOfLines, watchOn, type EpisodeRow, type Watch } from "./past-watch";
 import { inTransaction, openSqlite, usedBytes } from "./sqlite-file";
 
-/** What happened to every cluster: levels, findings and roles from when until when, for thirteen months. */
+/** Stores thirteen months of event history for every cluster: when each level, finding and role started and ended. */
 export interface PastStore {
   /**
-   * Takes what an assessment shows to be so, and gives since when something is other than before, or null. A change is on the disk about a second
-   * later, and no cycle waits for it.
+   * Records the states in an assessment. Returns the time of the earliest change, or null if nothing changed. Changes
+   * are written about a second later, without blocking polling.
    */
   note(assessment: Assessment, evidenceOf?: EvidenceOf): number | null;
-  /** Keeps those that are explained; passwords were taken out of them before. */
+  /** Records the log lines that match a known pattern. The caller must already have redacted passwords. */
   noteLines(clusterId: string, lines: readonly LogLine[]): void;
-  /** Never rejects: what cannot be written now is kept in memory, tried again, and told of by the next answer. */
+  /**
+   * Writes pending data. Never rejects: data that cannot be written stays in memory and is retried, and the next read
+   * reports the error.
+   */
   flush(): Promise<void>;
   read(clusterId: string, fromMs: number, untilMs: number): Promise<Past>;
-  /** The answer with which a finding of that moment began; null where none is kept. */
+  /** Returns the raw response saved at the start of a finding that was active at `atMs`, or null if there is none. */
   evidence(clusterId: string, evidenceId: EvidenceId, atMs: number): Promise<EvidenceDetail | null>;
   forget(clusterId: string): Promise<void>;
   close(): Promise<void>;
@@ -40,15 +43,18 @@ export interface PastParts {
 }
 
 const dayMs = 86_400_000;
-/** Thirteen months, counted in days on which something was read: a clock that leaps years ahead costs one day and not the past. */
+/**
+ * Thirteen months, counted in days that have data, so a clock that jumps years ahead deletes one day and not the whole
+ * history.
+ */
 const keptDays = 396;
 const changeAfterMs = 1_000;
-/** After a crash the last reading may seem to be this much older than it was. */
+/** The flush delay if nothing changed. After a crash, the last poll may appear this much older than it was. */
 const seenAfterMs = 30_000;
 const mostWaiting = 20_000;
 const mostWaitingAnswers = 500;
 const mostEpisodes = 5_000;
-/** From here on the cluster with the most episodes gives some of its oldest away. */
+/** Above this fraction of the size limit, the oldest episodes of the cluster with the most episodes are deleted. */
 const fullShare = 0.9;
 
 const layout = `
@@ -68,10 +74,10 @@ interface Open {
   readonly keepDay: StatementSyncInstance;
 }
 
-/** Opens its file when it is first needed; no fault of it stops anything else. */
+/** Creates the event history store. The database is opened on first use, and its errors affect nothing else. */
 export function createPast(parts: PastParts): PastStore {
   const watches = new Map<string, Watch>();
-  /** What is not on the disk yet, as it is now. */
+  /** The latest versions of the rows that have not been written yet. */
   const waiting = { watches: new Map<string, Watch>(), episodes: new Map<string, EpisodeRow>() };
   let answers: readonly EvidenceRow[] = [];
   let opening: Promise<Open> | null = null;
@@ -124,7 +130,7 @@ export function createPast(parts: PastParts): PastStore {
       watches.set(assessment.clusterId, watch);
       waiting.watches.set(`${watch.clusterId} ${watch.fromMs}`, watch);
       for (const row of changed) waiting.episodes.set(`${row.clusterId} ${row.fromMs} ${row.key}`, row);
-      // A disk may be full for days: the newest is worth most.
+      // Drop the oldest pending episodes, because the disk may stay full for days and the newest matter most.
       for (const key of waiting.episodes.keys()) {
         if (waiting.episodes.size <= mostWaiting) break;
         waiting.episodes.delete(key);
@@ -150,11 +156,11 @@ export function createPast(parts: PastParts): PastStore {
         for (const one of watchesOf(database, clusterId)) known.set(one.fromMs, one);
         const found = episodesOf(database, clusterId, { fromMs, untilMs }, "states");
         if (found.length > mostEpisodes) missingBeforeMs = found.pop()?.fromMs ?? null;
-        // Apart, so that lines never crowd out what a report counts.
+        // Log lines are queried separately, so that they never displace the episodes that reports count.
         const lines = episodesOf(database, clusterId, { fromMs, untilMs }, "lines");
         for (const row of [...found, ...lines]) rows.set(`${row.fromMs} ${row.key}`, row);
       });
-      // What could not be written is told all the same.
+      // Include the rows that could not be written yet.
       for (const one of waiting.watches.values()) if (one.clusterId === clusterId) known.set(one.fromMs, one);
       for (const row of waiting.episodes.values())
         if (row.clusterId === clusterId) rows.set(`${row.fromMs} ${row.key}`, row);
@@ -162,7 +168,7 @@ export function createPast(parts: PastParts): PastStore {
       const nowMs = parts.nowMs();
       const lasting = lastingAt([...known.values()], current ?? null, nowMs);
       const overlaps = (one: Stretch): boolean => one.untilMs >= fromMs && one.fromMs <= untilMs;
-      /** Between two readings of a watch that goes on nothing else is known than what was read last. */
+      /** An ongoing episode is assumed to last until now, because nothing is known beyond the latest poll. */
       const upToNow = (one: Episode): Stretch => (one.end === "lasts" ? { ...one, untilMs: nowMs } : one);
       return {
         fromMs,
@@ -246,7 +252,10 @@ function dropOld(database: DatabaseSyncInstance): void {
   database.prepare("DELETE FROM day WHERE day < ?").run(fromMs / dayMs);
 }
 
-/** A cluster whose findings come and go all day must not cost the others their past. */
+/**
+ * Frees space by pruning the cluster with the most episodes, so that one flapping cluster cannot displace the history
+ * of the others.
+ */
 function makeRoom(database: DatabaseSyncInstance, maxBytes: number): void {
   if (usedBytes(database) <= fullShare * maxBytes) return;
   const fullest = database
@@ -272,7 +281,7 @@ function watchesOf(database: DatabaseSyncInstance, clusterId: string): readonly 
   return rows.map(({ began, seen, gap }) => ({ clusterId, fromMs: began, seenMs: seen, gapMs: gap }));
 }
 
-/** The newest first, and one more than an answer holds where there are more. */
+/** Reads episodes, newest first. Returns one row more than the limit, so that the caller can detect truncation. */
 function episodesOf(
   database: DatabaseSyncInstance,
   clusterId: string,
@@ -295,13 +304,16 @@ function episodesOf(
     told: string;
   }[];
   return rows.flatMap(({ began, key, watch, ended, told }) => {
-    // What a newer version has kept is left to it.
+    // Skip rows that a newer version wrote in an unrecognized shape.
     const read = toldSchema.safeParse(JSON.parse(told));
     return read.success ? [{ clusterId, watchMs: watch, key, fromMs: began, overMs: ended, told: read.data }] : [];
   });
 }
 
-/** When the watch began that goes on; null where nobody looks now. The clock may have been set back, so that it is not the latest by its times. */
+/**
+ * Returns the start of the ongoing monitoring period, or null if the cluster is not being monitored. If the clock was
+ * set back, the ongoing period may not have the latest timestamps.
+ */
 function lastingAt(known: readonly Omit<Watch, "open">[], current: Watch | null, nowMs: number): number | null {
   const last =
     current ?? known.toSorted((one, other) => other.seenMs - one.seenMs).find(({ seenMs }) => seenMs <= nowMs);

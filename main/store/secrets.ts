@@ -12,34 +12,40 @@ import { sentence, type Sentence } from "../../contract/i18n/message";
 import { openDocument, StoreError, type Document } from "./durable-file";
 import { secretsFormat } from "./newer-data";
 
-/** The operating system's storage of keys, as the desktop offers it. */
+/** The operating system's key storage, such as a keyring or keychain. */
 export interface KeyStorage {
-  /** Asked anew each time: a person may unlock it, or log in with another, while the app runs. */
+  /**
+   * Returns the current state. It is not cached, because the user may unlock or switch the key storage while the app
+   * runs.
+   */
   state(): Promise<KeyStorageState>;
-  /** Seals bytes so that only this person's own login on this machine opens them. Rejects where `state` is not `real`. */
+  /** Encrypts bytes so that only this user on this machine can decrypt them. Rejects unless `state` is `real`. */
   protect(plain: Buffer): Promise<Buffer>;
-  /** Rejects where the bytes were sealed by another storage. */
+  /** Decrypts bytes. Rejects if a different key storage encrypted them. */
   unprotect(sealed: Buffer): Promise<Buffer>;
 }
 
-/** Where there is no desktop to ask. */
+/** The key storage used outside the desktop app, where none is available. */
 export const noKeyStorage: KeyStorage = {
   state: () => Promise.resolve({ kind: "none", why: "no-desktop" }),
   protect: () => Promise.reject(new Error("there is no key storage")),
   unprotect: () => Promise.reject(new Error("there is no key storage")),
 };
 
-/** Secrets a person chose to keep. Their names stand in clear in the file, the secrets do not. */
+/** The secrets that the user chose to save. Their names are stored in plain text and their values are encrypted. */
 export interface SecretVault {
-  /** Never rejects; a file that cannot be used is told as `problem`. */
+  /** Lists the saved secrets. Never rejects: an unusable file is reported as `problem`. */
   read(): Promise<KeptSecrets>;
-  /** Null when it is not kept, or cannot be opened here and now. */
+  /** Returns a secret, or null if it is not saved or cannot currently be decrypted. */
   find(name: SecretName): Promise<Buffer | null>;
-  /** Rejects with StoreError, and then nothing was kept: there is no key storage worth the name, or the file cannot be written. */
+  /**
+   * Saves a secret. Rejects with StoreError, having saved nothing, if there is no secure key storage or the file cannot
+   * be written.
+   */
   keep(name: SecretName, secret: Buffer): Promise<void>;
-  /** Null: all of them, with the key. Rejects with StoreError. */
+  /** Deletes a secret or, if `name` is null, all secrets and the encryption key. Rejects with StoreError on failure. */
   forget(name: SecretName | null): Promise<void>;
-  /** Overwrites the key it holds. */
+  /** Zeroes the encryption key in memory. */
   close(): void;
 }
 
@@ -47,7 +53,7 @@ const base64 = z.string().regex(/^[A-Za-z0-9+/]+=*$/);
 const fileSchema = z
   .object({
     format: z.literal(secretsFormat),
-    /** The key of all entries, sealed by the key storage; null when nothing is kept. */
+    /** The encryption key for all entries, itself encrypted by the key storage. Null if no secrets are saved. */
     key: base64.nullable(),
     entries: z.array(
       z.object({ name: secretNameSchema, keptAt: z.number(), nonce: base64, sealed: base64, tag: base64 }).strict(),
@@ -64,8 +70,9 @@ const nonceBytes = 12;
 const tagBytes = 16;
 
 /**
- * One file of AES-256-GCM entries under a random key that the operating system's key storage seals. Each entry is bound to its name, so
- * that none can be put in the place of another. Whatever is wrong with the file stands in nobody's way: the app starts, asks, and says why.
+ * Creates a vault of AES-256-GCM entries in one file, under a random key that the operating system's key storage
+ * encrypts. Each entry is authenticated with its name, so entries cannot be swapped. If the file is unusable, the app
+ * still starts, reports why, and prompts for the secrets.
  */
 export function createSecretVault(parts: {
   readonly path: string;
@@ -74,7 +81,7 @@ export function createSecretVault(parts: {
 }): SecretVault {
   const { path, storage, nowMs } = parts;
   let document: Document<VaultFile> | null = null;
-  /** The opened key, and the sealed one it came from. */
+  /** The decrypted key, cached together with its encrypted form. */
   let opened: { readonly sealed: string; readonly key: Buffer } | null = null;
   let moved: Sentence | null = null;
 
@@ -93,7 +100,9 @@ export function createSecretVault(parts: {
     return file().read();
   }
 
-  /** The key of what is kept; null when there is none yet. Rejects with StoreError when it cannot be opened here. */
+  /**
+   * Returns the decrypted vault key, or null if there is none yet. Rejects with StoreError if it cannot be decrypted.
+   */
   async function keyOf({ key: sealed }: VaultFile): Promise<Buffer | null> {
     if (sealed === null) return null;
     if (opened?.sealed === sealed) return opened.key;
@@ -102,7 +111,7 @@ export function createSecretVault(parts: {
     try {
       key = await storage.unprotect(Buffer.from(sealed, "base64"));
     } catch {
-      // The storage gives no reason that a person could use; whose key it is, is the reason.
+      // The key storage gives no useful reason, so report that the key belongs to a different key storage.
       throw new StoreError("secrets-foreign", { path });
     }
     if (key.length !== keyBytes) throw new StoreError("secrets-foreign", { path });
@@ -116,7 +125,10 @@ export function createSecretVault(parts: {
     if (state.kind === "none") throw new StoreError(`secrets-${state.why}`, {});
   }
 
-  /** The key to seal a new entry with. What another storage sealed is moved aside first, whole: its own storage still opens it. */
+  /**
+   * Returns the key for encrypting a new entry, creating one if necessary. A file encrypted by a different key storage
+   * is first moved aside intact, so that its own storage can still decrypt it.
+   */
   async function keyToKeep(): Promise<{ readonly key: Buffer; readonly sealed: string }> {
     await demandStorage();
     const now = contents();
@@ -136,7 +148,7 @@ export function createSecretVault(parts: {
     return opened;
   }
 
-  /** What the file system itself says, in the store's words. */
+  /** Runs `work` and converts file system errors to StoreError. */
   async function orUnwritable<T>(work: () => Promise<T> | T): Promise<T> {
     try {
       return await work();
@@ -188,7 +200,7 @@ export function createSecretVault(parts: {
         const key = await keyOf(now);
         return key === null ? null : unseal(key, entry);
       } catch {
-        // Whatever it is, `read` tells it; here it means that the person is asked.
+        // Return null so that the user is prompted for the secret. `read` reports the cause.
         return null;
       }
     },
@@ -199,7 +211,7 @@ export function createSecretVault(parts: {
         file().update((now) => ({
           ...now,
           key: sealed,
-          // Entries under a key that was replaced meanwhile could not be opened by this one.
+          // If the key was replaced in the meantime, drop the existing entries, because this key cannot decrypt them.
           entries: [...now.entries.filter((one) => now.key === sealed && !isSame(one.name, name)), entry],
         })),
       );
@@ -213,7 +225,7 @@ export function createSecretVault(parts: {
       return orUnwritable(async () => {
         contents();
         await file().update(change);
-        // Once more, so that the copy before has forgotten too.
+        // Write a second time, so that the secret is also removed from the `.bak` file.
         await file().update(change);
         moved = null;
       });
@@ -225,7 +237,7 @@ export function createSecretVault(parts: {
   };
 }
 
-/** Names with the same words in the same order; the schema gives the order. */
+/** Serializes a secret's name canonically. Parsing with the schema fixes the key order. */
 function textOf(name: SecretName): string {
   return JSON.stringify(secretNameSchema.parse(name));
 }
@@ -242,7 +254,7 @@ function seal(key: Buffer, name: SecretName, secret: Buffer, keptAt: number): En
   return { name, keptAt, nonce: text(nonce), sealed: text(sealed), tag: text(sealing.getAuthTag()) };
 }
 
-/** Throws when the entry, or its name, is not what was sealed. */
+/** Decrypts an entry. Throws if the entry or its name has been modified. */
 function unseal(key: Buffer, entry: Entry): Buffer {
   const [nonce, sealed, tag] = [entry.nonce, entry.sealed, entry.tag].map((text) => Buffer.from(text, "base64"));
   if (nonce === undefined || sealed === undefined || tag === undefined) throw new TypeError("an entry is not whole");
@@ -253,7 +265,7 @@ function unseal(key: Buffer, entry: Entry): Buffer {
   return plain.subarray(4, 4 + plain.readUInt32BE(0));
 }
 
-/** To a multiple of 64 bytes, so that the file does not tell how long a secret is. */
+/** Pads a secret to a multiple of 64 bytes, so that the file does not reveal its length. */
 function padded(secret: Buffer): Buffer {
   const bytes = Buffer.alloc(Math.ceil((4 + secret.length) / 64) * 64);
   bytes.writeUInt32BE(secret.length, 0);

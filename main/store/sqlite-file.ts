@@ -8,9 +8,9 @@ import { NewerFormatError } from "./store-error";
 export interface SqliteFile {
   readonly path: string;
   readonly nowMs: () => number;
-  /** It never grows beyond this; what does not fit is refused by SQLite as `database or disk is full`. */
+  /** The size limit of the file. SQLite rejects writes beyond it with `database or disk is full`. */
   readonly maxBytes: number;
-  /** What it consists of, in statements that do nothing where it is there already. */
+  /** Idempotent SQL statements that create the schema. */
   readonly layout: string;
 }
 
@@ -19,7 +19,10 @@ const manners = `
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = NORMAL;`;
 
-/** Opens the file and gives what `prepare` makes of it. A damaged one is moved aside, `movedAside` is told where to, and a new one is started. Throws NewerFormatError. */
+/**
+ * Opens the database and returns the result of `prepare`. A corrupt file is moved aside, reported to `movedAside` and
+ * replaced by a new database. Throws NewerFormatError if a newer version wrote the file.
+ */
 export async function openSqlite<T>(
   file: SqliteFile,
   prepare: (database: DatabaseSyncInstance) => T,
@@ -54,7 +57,7 @@ export async function openSqlite<T>(
   }
 }
 
-/** SQLite's own words: `file is not a database`, `database disk image is malformed`. */
+/** Matches SQLite's errors `file is not a database` and `database disk image is malformed`. */
 function isDamage(error: unknown): boolean {
   return error instanceof Error && /not a database|malformed/.test(error.message);
 }
@@ -66,7 +69,7 @@ function moveAside(path: string, nowMs: number): string {
   return aside;
 }
 
-/** All or nothing: a crash in the middle leaves what was there before. */
+/** Runs `work` in a transaction, so that a crash or error leaves the previous content intact. */
 export function inTransaction(database: DatabaseSyncInstance, work: () => void): void {
   database.exec("BEGIN IMMEDIATE");
   try {
@@ -74,19 +77,19 @@ export function inTransaction(database: DatabaseSyncInstance, work: () => void):
     work();
     database.exec("COMMIT");
   } catch (error) {
-    // A full disk may have ended the transaction already.
+    // A full disk may already have aborted the transaction.
     if (database.isTransaction) database.exec("ROLLBACK");
     throw error;
   }
 }
 
-/** Throws NewerFormatError if a newer version has upgraded the database since it was opened here. */
+/** Throws NewerFormatError if a newer version has upgraded the database since this process opened it. */
 export function refuseIfUpgraded(database: DatabaseSyncInstance): void {
   const format = readPragma(database, "user_version");
   if (format > currentFormat) throw new NewerFormatError(database.location() ?? "", format, currentFormat);
 }
 
-/** Of the file, without the pages that are free to be used again. */
+/** Returns the database size, excluding free pages. */
 export function usedBytes(database: DatabaseSyncInstance): number {
   const pragma = (name: string): number => readPragma(database, name);
   return (pragma("page_count") - pragma("freelist_count")) * pragma("page_size");

@@ -11,7 +11,7 @@ export type StoreErrorKind =
   | "secrets-plain-text"
   | "secrets-foreign";
 
-/** One of Evenkeel's own files could not be read or written. The file is unchanged. */
+/** Thrown when one of Evenkeel's own files cannot be read or written. The file is unchanged. */
 export class StoreError extends Error {
   constructor(
     readonly kind: StoreErrorKind,
@@ -25,7 +25,10 @@ export class StoreError extends Error {
   }
 }
 
-/** A newer version of Evenkeel wrote the file. It must not be changed, moved or replaced by its backup. */
+/**
+ * Thrown when a newer version of Evenkeel wrote the file. The file must not be changed, moved or replaced by its
+ * backup.
+ */
 export class NewerFormatError extends StoreError {
   constructor(
     readonly path: string,

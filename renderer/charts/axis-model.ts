@@ -6,7 +6,10 @@ const durationStepsMs = [
   1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_200, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400,
 ].map((seconds) => seconds * 1_000);
 
-/** Round values from zero to at least `max`, in the steps of the unit: powers of two for bytes, clock steps for durations. */
+/**
+ * Returns round axis ticks from zero to at least `max`. Byte axes use powers of two, and duration axes use steps such
+ * as 30 s or 5 min.
+ */
 export function chooseTicks(max: number, unit: Unit, intervals = 4): number[] {
   if (!(max > 0) || !Number.isFinite(max)) return [0, unit === "ratio" ? 0.01 : 1];
   const step = chooseStep(max / intervals, unit);
@@ -24,7 +27,7 @@ function chooseStep(least: number, unit: Unit): number {
   return unit === "duration" ? Math.max(1, step) : step;
 }
 
-/** A value short enough for an axis or the top of a bar. */
+/** Formats a value compactly, for an axis or a bar label. */
 export function formatShort(value: number, unit: Unit, language: Language): string {
   if ((unit !== "count" && unit !== "per-second") || Math.abs(value) < 10_000)
     return formatUnit(unit === "count" && Math.abs(value) >= 10 ? Math.round(value) : value, unit, language);
@@ -32,7 +35,10 @@ export function formatShort(value: number, unit: Unit, language: Language): stri
   return unit === "count" ? short : `${short}/s`;
 }
 
-/** A limit far above all values would flatten every line, so the axis includes it only within this factor. */
+/**
+ * The axis includes the limit only if it is within this factor of the highest value, because a much higher limit would
+ * flatten every line.
+ */
 const maxLimitFactor = 20;
 
 export function includeLimit(max: number, limit: number | null): number {

@@ -6,7 +6,10 @@ export interface Span {
   readonly untilMs: number;
 }
 
-/** The spans in which nothing was read: wherever two points are further apart than `gapMs`, and before and after them all. */
+/**
+ * Returns the intervals longer than `gapMs` that contain no points, including those before the first point and after
+ * the last.
+ */
 export function gapsOf(points: readonly { readonly atMs: number }[], whole: Span, gapMs: number): readonly Span[] {
   const edges = [whole.fromMs, ...points.map(({ atMs }) => atMs), whole.untilMs];
   return edges.flatMap((untilMs, at) => {
@@ -15,7 +18,7 @@ export function gapsOf(points: readonly { readonly atMs: number }[], whole: Span
   });
 }
 
-/** The points in stretches without a gap: a line never runs over a time in which nobody looked. */
+/** Splits points into segments at each gap, so that no line is drawn across unmonitored time. */
 export function stretches<T extends { readonly atMs: number }>(
   points: readonly T[],
   gapMs: number,
@@ -32,7 +35,10 @@ export function stretches<T extends { readonly atMs: number }>(
 
 const shortestMs = 300_000;
 
-/** As far back as is asked, but not further than anything was ever read: a young cluster's first minutes fill the chart. */
+/**
+ * Returns the time range to chart: the requested span, shortened to the available history so that a newly added
+ * cluster's data fills the chart.
+ */
 export function wholeSpan(history: History, level: string, spanMs: number): Span {
   const { untilMs } = history;
   const first = history.series.find(({ series }) => series === level)?.points[0]?.atMs ?? untilMs;
@@ -43,7 +49,7 @@ export interface LevelSpan extends Span {
   readonly level: Level;
 }
 
-/** One span for each stretch of the same level; between two stretches nothing was read. */
+/** Merges consecutive points with the same health level into spans. Unmonitored time is not covered by any span. */
 export function levelSpans(points: readonly HistoryPoint[], stepMs: number, gapMs: number): readonly LevelSpan[] {
   const spans: LevelSpan[] = [];
   for (const { atMs, high } of points) {

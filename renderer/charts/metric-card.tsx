@@ -20,7 +20,10 @@ interface MetricCardProps {
   readonly span: keyof typeof spansMs;
 }
 
-/** The recent history of one metric, with a link to the Metrics tab. A past moment has none, because the chart ends now. */
+/**
+ * Charts the recent history of one metric, with a link to the Metrics tab. Hidden in historical views, because the
+ * chart always ends at the present.
+ */
 export function MetricCard({ assessment, metric, span }: MetricCardProps): ReactElement | null {
   const [spec] = useChartSpecs(assessment, [metric]);
   const isNow = useThen().atMs === undefined;

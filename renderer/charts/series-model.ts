@@ -5,29 +5,35 @@ import type { Metric } from "../../contract/logic/metrics";
 import { gapsOf, type Span } from "./history-model";
 
 export const levelSeries = seriesId({ kind: "level" });
-/** The number of colours, and about as many lines as a reader can follow. */
+/** The maximum number of lines per chart, which equals the number of available colours. */
 export const maxLines = 8;
 const maxRows = 240;
 
-/** What a chart draws. It holds no current value, so a poll leaves it unchanged. */
+/** The definition of a chart. It contains no current values, so it does not change with each poll. */
 export interface ChartSpec {
   readonly id: string;
   readonly labels: readonly string[];
   readonly unit: Unit;
   readonly limit: number | null;
   readonly lines: readonly { readonly subject: string; readonly series: string; readonly colour: number }[];
-  /** The number of lines that did not fit. */
+  /** The number of lines omitted because of `maxLines`. */
   readonly omitted: number;
 }
 
-/** Subjects by their current value, highest first. One without a value comes first: it may be the server that failed. */
+/**
+ * Sorts a metric's subjects by current value, highest first. A subject whose value is missing comes first, because it
+ * may be the failed server.
+ */
 export function rankSubjects({ lines }: Metric): readonly string[] {
   const rank = ({ figure }: Metric["lines"][number]): number =>
     figure.state === "none" ? -Number.MAX_VALUE : (readNumber(figure) ?? Number.MAX_VALUE);
   return lines.toSorted((one, other) => Math.sign(rank(other) - rank(one))).map(({ subject }) => subject);
 }
 
-/** `servers` gives each server the same colour in every chart, unless two lines of one chart would share it. */
+/**
+ * Builds a chart definition. A server's position in `servers` gives it the same colour in every chart, unless that
+ * colour is already used in the chart.
+ */
 export function specifyChart(metric: Metric, wanted: readonly string[], servers: readonly string[]): ChartSpec {
   const shown = new Set(wanted.slice(0, maxLines));
   const used = new Set<number>();
@@ -49,13 +55,13 @@ export function findPoints(history: History | null, series: string): readonly Hi
 
 export interface ChartRow {
   readonly atMs: number;
-  /** One per line; null if nothing was read, which breaks the line. */
+  /** One value per line. Null means no reading and leaves a gap in the line. */
   readonly values: readonly (number | null)[];
 }
 
 /**
- * One row per step in which the cluster was polled, and an empty row in each gap. All charts of a window get the same times,
- * so their tooltips stay aligned.
+ * Builds one row per time bucket that has a poll, and an empty row for each gap. All charts of a time window get the
+ * same timestamps, so their tooltips stay aligned.
  */
 export function buildRows(history: History, series: readonly string[], window: Span): readonly ChartRow[] {
   const { stepMs, gapMs } = history;
@@ -82,7 +88,7 @@ export function buildRows(history: History, series: readonly string[], window: S
   });
 }
 
-/** The times within the window in which the cluster was not polled. */
+/** Returns the intervals within the time window in which the cluster was not polled. */
 export function findGaps(history: History, window: Span): readonly Span[] {
   const polls = findPoints(history, levelSeries).filter(({ atMs }) => atMs >= window.fromMs && atMs <= window.untilMs);
   return gapsOf(polls, window, history.gapMs);
@@ -93,8 +99,9 @@ const hourMs = 3_600_000;
 const minUsualDays = 3;
 
 /**
- * The usual range of a series at a time: its lowest and highest value in that hour of the day on earlier days. The most extreme day
- * on each side is left out once five are known, so one incident does not become usual. Null with fewer than three days.
+ * Builds a lookup of a series' baseline range: its minimum and maximum in the same hour on earlier days. With five or
+ * more days, the most extreme day on each side is dropped so that one incident does not skew the range. The lookup
+ * returns null with fewer than three days.
  */
 export function indexUsualRange(week: readonly HistoryPoint[]): (atMs: number) => readonly [number, number] | null {
   const hours = new Map<number, { low: number; high: number }>();
@@ -113,7 +120,10 @@ export function indexUsualRange(week: readonly HistoryPoint[]): (atMs: number) =
   };
 }
 
-/** The stored steps of the charts within the window, one row per line and step. A step without a reading has no row. */
+/**
+ * Lists the charts' stored samples within the time window as CSV rows, one per line and time step. Steps without a
+ * reading are omitted.
+ */
 export function listCsvRows(
   charts: readonly ChartSpec[],
   history: History,

@@ -2,7 +2,7 @@ import { useCallback } from "react";
 import { useWords } from "../i18n/words";
 import { go } from "../state/store";
 
-/** The space beside every time plot, so that the health strip and the charts below it line up. */
+/** The horizontal margins of every time plot, shared so that the health strip and the charts below it line up. */
 export const plotMargin = { left: 68, right: 14 } as const;
 
 export const axisText = { fill: "var(--dim)" } as const;

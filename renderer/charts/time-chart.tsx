@@ -30,7 +30,7 @@ export interface ChartEvent {
 interface TimeChartProps {
   readonly spec: ChartSpec;
   readonly history: History;
-  /** The last days, for the usual range. */
+  /** The last week's history, used to draw the baseline range. */
   readonly week?: History | null;
   readonly window: Span;
   readonly events?: readonly ChartEvent[];
@@ -41,7 +41,10 @@ interface TimeChartProps {
 
 const noEvents: readonly ChartEvent[] = [];
 
-/** The history of one metric, with a line per server. It is drawn again only when its history or window changes. */
+/**
+ * Charts the history of one metric with a line per server. Memoised to re-render only when the history or time window
+ * changes.
+ */
 export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactElement {
   const { spec, history, week = null, window, events = noEvents, height, syncId, openLogs } = props;
   const { word, language } = useWords();

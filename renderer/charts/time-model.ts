@@ -8,19 +8,22 @@ const units = [
   { unit: "second", ms: 1_000 },
 ] as const;
 
-/** Pure. A length of time in its greatest unit alone, such as `4 min`: what a glance needs. */
+/** Formats a duration using only its largest unit, such as `4 min`. */
 export function briefAge(ageMs: number, language: Language): string {
   const size = Math.max(0, ageMs);
   const { unit, ms } = units.find((one) => size >= one.ms) ?? { unit: "second" as const, ms: 1_000 };
   return numberFormat(language, { style: "unit", unit, unitDisplay: "short" }).format(Math.floor(size / ms));
 }
 
-/** Pure. As a field for a day and a time takes it, on the person's own clock. */
+/** Formats a timestamp in local time for a `datetime-local` input. */
 export function fieldTime(atMs: number): string {
   return onOwnClock(atMs).slice(0, 16);
 }
 
-/** Pure. To the millisecond, on the person's own clock: `18:54:27.701`, and with its day where that is another one than `nowMs` is in. */
+/**
+ * Formats a timestamp in local time with milliseconds, such as `18:54:27.701`. Adds the date if it differs from that of
+ * `nowMs`.
+ */
 export function preciseTime(atMs: number, nowMs: number): string {
   const text = onOwnClock(atMs).slice(0, 23).replace("T", " ");
   return text.slice(0, 10) === onOwnClock(nowMs).slice(0, 10) ? text.slice(11) : text;
@@ -30,7 +33,7 @@ function onOwnClock(atMs: number): string {
   return new Date(atMs - new Date(atMs).getTimezoneOffset() * 60_000).toISOString();
 }
 
-/** Pure. A moment as the person's own clock showed it; with its day where that is not today. */
+/** Formats a timestamp in local time, adding the date if it is not today. */
 export function clockTime(atMs: number, nowMs: number, language: Language, withSeconds: boolean): string {
   const isToday = new Date(atMs).toDateString() === new Date(nowMs).toDateString();
   return dateFormat(language, {
@@ -45,7 +48,7 @@ export function clockTime(atMs: number, nowMs: number, language: Language, withS
 const morningHour = 9;
 const soonestMs = 2 * 3_600_000;
 
-/** Pure. When a person who goes back to bed wants to be reminded: the next morning at nine, on their own clock. */
+/** Returns the next 09:00 local time that is at least two hours away, for snoozing notifications overnight. */
 export function nextMorning(nowMs: number): number {
   const morning = new Date(nowMs);
   morning.setHours(morningHour, 0, 0, 0);

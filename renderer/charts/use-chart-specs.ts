@@ -4,14 +4,17 @@ import type { Metric } from "../../contract/logic/metrics";
 import { useUnchanged } from "../state/use-unchanged";
 import { rankSubjects, specifyChart, type ChartSpec } from "./series-model";
 
-/** Charts that stay the same objects from poll to poll. `servers` limits the lines of servers and hosts; null shows the highest. */
+/**
+ * Returns chart definitions that keep their identity across polls. `servers` selects the server and host lines; null
+ * selects those with the highest values.
+ */
 export function useChartSpecs(
   { members }: Assessment,
   metrics: readonly Metric[],
   servers: readonly string[] | null = null,
 ): readonly ChartSpec[] {
   const subjects = JSON.stringify(metrics.map(({ id, lines }) => [id, lines.map(({ subject }) => subject).sort()]));
-  // The ranking is fixed until the subjects change. Otherwise lines would come and go with every poll.
+  // Recompute the ranking only when the subjects change. Otherwise lines would appear and disappear with every poll.
   // oxlint-disable-next-line react-hooks/exhaustive-deps
   const rankings = useMemo(() => metrics.map(rankSubjects), [subjects]);
   const chosen = members.filter(({ member }) => servers?.includes(member));

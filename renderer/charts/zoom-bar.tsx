@@ -15,7 +15,7 @@ interface ZoomBarProps {
   readonly setZoom: (zoom: Span | null) => void;
 }
 
-/** The whole period in miniature, with two handles that select the window of all charts. */
+/** An overview of the full period, with two handles that select the time window of all charts. */
 export const ZoomBar = memo(function ZoomBar({ spec, history, whole, zoom, setZoom }: ZoomBarProps): ReactElement {
   const { word, language } = useWords();
   const rows = useMemo(

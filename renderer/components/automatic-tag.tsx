@@ -2,7 +2,10 @@ import type { ReactElement } from "react";
 import { useWords } from "../i18n/words";
 import { useStore } from "../state/store";
 
-/** Shows that recoveries may start on a cluster without an operator. Read-only mode and the global switch hide it, because nothing starts then. */
+/**
+ * A tag showing that automatic recovery is enabled for a cluster. Hidden in read-only mode or if automatic recovery is
+ * turned off globally.
+ */
 export function AutomaticTag(props: { readonly clusterId: string; readonly isShort?: boolean }): ReactElement | null {
   const { word } = useWords();
   const code = useStore(({ fleet, preferences }) => {

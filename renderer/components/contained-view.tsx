@@ -5,7 +5,10 @@ import { redact } from "../../contract/logic/redact";
 import { visible } from "../../contract/logic/visible";
 import { useWords } from "../i18n/words";
 
-/** A part of the window that fails alone: a fault in drawing it is told in its place, and everything around it goes on. `of` names what is shown; another one starts anew. */
+/**
+ * An error boundary that shows a rendering error in place of its children, leaving the rest of the window working. `of`
+ * identifies the content; changing it resets the boundary.
+ */
 export function ContainedView({ of, children }: { readonly of: string; readonly children: ReactNode }): ReactElement {
   return (
     <ErrorBoundary resetKeys={[of]} fallbackRender={(failed) => <Failed of={of} {...failed} />}>

@@ -16,7 +16,7 @@ import { SearchField } from "./search-field";
 
 export interface DataColumn<Row> {
   readonly label: string;
-  /** What the column is sorted and searched by. Rows without a value come last in both directions. */
+  /** Returns the value used to sort and search the column. Rows without a value come last in both directions. */
   readonly value: (row: Row) => string | number | undefined;
   readonly cell?: (row: Row) => ReactNode;
 }
@@ -24,7 +24,7 @@ export interface DataColumn<Row> {
 interface DataTableProps<Row> {
   readonly title: string;
   readonly note?: ReactNode;
-  /** The first column names the row. Keep the list stable between renders. */
+  /** The first column is the row header. Keep this array stable between renders. */
   readonly columns: readonly DataColumn<Row>[];
   readonly rows: readonly Row[];
   readonly maxHeight?: number | string;
@@ -32,12 +32,12 @@ interface DataTableProps<Row> {
 
 const features = tableFeatures({ rowSortingFeature, sortedRowModel: createSortedRowModel() });
 const rowHeight = 33;
-/** Fewer rows need no search field. */
+/** The search field is shown only for tables with at least this many rows. */
 const minSearchRows = 6;
-/** Fewer rows are all drawn, so that screen readers and the browser's search see them. */
+/** Smaller tables are not virtualised, so that screen readers and the browser's search can see all rows. */
 const minVirtualRows = 50;
 
-/** A card with a list that can be searched and sorted. Of a long list only the visible rows are drawn. */
+/** A card with a searchable, sortable table. Long tables render only the visible rows. */
 export function DataTable<Row extends object>(props: DataTableProps<Row>): ReactElement {
   const { title, note, columns, rows, maxHeight = 400 } = props;
   const { word } = useWords();

@@ -7,7 +7,7 @@ import type { LevelSpan } from "../charts/history-model";
 
 const width = 96;
 
-/** The last 24 hours of a cluster: flapping is seen, not read. */
+/** A strip showing a cluster's health over the last 24 hours, which makes flapping easy to spot. */
 export const DayStrip = memo(function DayStrip({ clusterId }: { readonly clusterId: string }): ReactElement | null {
   const day = useDay(clusterId);
   return day === null ? null : <LevelStrip {...day} width={width} height={10} />;
@@ -18,7 +18,7 @@ interface LevelStripProps extends Day {
   readonly height: number;
 }
 
-/** Levels on a line of time; a thin line is where nobody looked. */
+/** Draws health levels along a time axis. Unmonitored time appears as a thin line. */
 export function LevelStrip({ whole, spans, width, height }: LevelStripProps): ReactElement {
   const { word, language } = useWords();
   const place = (atMs: number): number =>
@@ -53,7 +53,7 @@ export function LevelStrip({ whole, spans, width, height }: LevelStripProps): Re
   );
 }
 
-/** What was bad for a moment is still seen. */
+/** Returns a span's minimum width, so that brief problems stay visible. */
 function widest({ level }: LevelSpan): number {
   return level === "ok" ? 0 : 2;
 }

@@ -2,7 +2,7 @@ import type { ReactElement } from "react";
 import type { Environment } from "../../contract/model/inventory";
 import { useWords } from "../i18n/words";
 
-/** What a cluster is for. Production is the one that stands out. */
+/** A tag showing a cluster's environment. Production is highlighted. */
 export function EnvironmentTag({ environment }: { readonly environment: Environment | null }): ReactElement | null {
   const { word } = useWords();
   if (environment === null) return null;

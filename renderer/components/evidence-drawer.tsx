@@ -8,25 +8,25 @@ import { ShownCommand } from "./shown-command";
 
 const EvidenceContext = createContext<(evidenceId: string) => void>(() => undefined);
 
-/** Opens the evidence of a figure or finding. */
+/** Returns a function that opens the evidence for a metric or finding. */
 export function useEvidence(): (evidenceId: string) => void {
   return useContext(EvidenceContext);
 }
 
-/** Where a figure comes from: host, what was asked, what was answered, when. */
+/** A drawer showing the source of a value: the host, the request, the raw response and the collection time. */
 export function EvidenceDrawer({
   clusterId,
   atMs,
   children,
 }: {
   readonly clusterId: string;
-  /** The moment that is shown; null: now. */
+  /** The viewed timestamp, or null for the live view. */
   readonly atMs: number | null;
   readonly children: ReactNode;
 }): ReactElement {
   const { word } = useWords();
   const [shown, setShown] = useState<{ readonly id: string; readonly detail: EvidenceDetail | null } | null>(null);
-  // Hundreds of figures hold it: another one would draw them all again.
+  // Keep this callback stable, because a new one would re-render the hundreds of metric values that use it.
   const show = useCallback(
     (evidenceId: string): void =>
       void ask(request("evidence:read", { clusterId, evidenceId, ...(atMs !== null && { atMs }) })).then((detail) =>

@@ -4,7 +4,10 @@ import type { Figure } from "../../contract/model/figure";
 import { useWords } from "../i18n/words";
 import { useEvidence } from "./evidence-drawer";
 
-/** A figure as text that leads to its evidence. One that is missing, or that there is none of, says why, and neither looks like a value. */
+/**
+ * Shows a metric value as a button that opens its evidence. A missing or inapplicable value is styled differently and
+ * has a tooltip with the reason.
+ */
 export const FigureText = memo(function FigureText({ figure }: { readonly figure: Figure }): ReactElement {
   const { known, said, word } = useWords();
   const show = useEvidence();

@@ -13,7 +13,7 @@ const icons = {
   unknown: IconHelpCircle,
 };
 
-/** A level as a sign with its name for those who hear the page; healthy is a small dot. */
+/** Shows a health level as an icon with a label for screen readers. The healthy level is a small dot. */
 export const LevelSign = memo(function LevelSign({
   level,
   size = 16,
@@ -33,7 +33,7 @@ export const LevelSign = memo(function LevelSign({
   );
 });
 
-/** The level of a whole cluster, which grows old by itself. */
+/** Returns a cluster's current health level, updated automatically when the data becomes stale. */
 export function useLevelNow(seen: Seen & { readonly level: Level }): Level {
   return useClock((now) => levelNow(seen, now));
 }

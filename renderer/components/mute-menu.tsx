@@ -12,7 +12,10 @@ import { clockTime, nextMorning } from "../charts/time-model";
 const hourMs = 3_600_000;
 const lengths = [1, 8, 24 * 7] as const;
 
-/** Whether this cluster may call a person. A mute always has an end, and a reason for those who read of it later. */
+/**
+ * A menu for muting a cluster's notifications. Every mute has an end time, and a fixed-length mute also requires a
+ * reason.
+ */
 export function MuteMenu({ clusterId }: { readonly clusterId: string }): ReactElement {
   const { word, language } = useWords();
   const mute = useLasting(useStore(({ fleet }) => fleet?.get(clusterId)?.mute ?? null));
@@ -68,13 +71,13 @@ export function MuteMenu({ clusterId }: { readonly clusterId: string }): ReactEl
   );
 }
 
-/** Null once it is over. */
+/** Returns the mute while it is active, or null after it expires. */
 function useLasting(mute: Mute | null): Mute | null {
   const lasts = useClock((now) => mute !== null && mute.untilMs > now);
   return lasts ? mute : null;
 }
 
-/** That it calls nobody, until when and why: whoever comes later must not wait for a call. */
+/** Shows until when, by whom and why a cluster is muted, so that other operators do not expect a notification. */
 export function Muted({ mute: kept }: { readonly mute: Mute | null }): ReactElement | null {
   const { word } = useWords();
   const mute = useLasting(kept);
@@ -93,7 +96,7 @@ export function Muted({ mute: kept }: { readonly mute: Mute | null }): ReactElem
   );
 }
 
-/** The same where there is room for a sign alone. */
+/** An icon-only version of the mute notice. */
 export function MutedSign({ mute: kept }: { readonly mute: Mute | null }): ReactElement | null {
   const { word, language } = useWords();
   const mute = useLasting(kept);

@@ -12,7 +12,10 @@ interface PlanButtonProps {
   readonly assessment: Assessment;
 }
 
-/** Opens the plan of a recovery with a choice of its targets, such as the bandwidth of a balancer, or says why it cannot run. Past and stale readings offer nothing. */
+/**
+ * Opens a recovery's plan for a selected target (such as a balancer's bandwidth), or shows why the recovery is blocked.
+ * Hidden for historical or stale data.
+ */
 export function PlanButton({ wanted: { action, target }, assessment }: PlanButtonProps): ReactElement | null {
   const { word, said } = useWords();
   const isStale = useIsStale(assessment);

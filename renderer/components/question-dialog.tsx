@@ -8,7 +8,10 @@ import { request } from "../api";
 import { useWords, type Words } from "../i18n/words";
 import { ask, useStore } from "../state/store";
 
-/** The oldest question that waits for the person at the desktop. Closing it refuses; Enter accepts no key. */
+/**
+ * Shows the oldest pending password or host key prompt. Closing the dialog declines it, and pressing Enter does not
+ * accept a host key.
+ */
 export function QuestionDialog(): ReactElement | null {
   const question = useStore((state) => state.questions[0]);
   return question === undefined ? null : <Asked key={question.questionId} question={question} />;
@@ -89,7 +92,7 @@ function Asked({ question }: { readonly question: Question }): ReactElement {
         )}
         {!isKey && question.kind !== "prompts" && <Keep isToKeep={isToKeep} choose={setToKeep} />}
         <Group>
-          {/* An unknown host key is accepted by no key that was pressed for something else. */}
+          {/* Focus the reject button, so that a stray key press cannot accept an unknown host key. */}
           <Button variant="default" onClick={() => answer({ kind: "refuse" })} data-autofocus={isKey || undefined}>
             {word("ui/refuse")}
           </Button>
@@ -100,7 +103,7 @@ function Asked({ question }: { readonly question: Question }): ReactElement {
   );
 }
 
-/** Offered only where it would be safe; elsewhere the reason stands in its place. */
+/** A checkbox for saving the secret. If no secure key storage is available, the reason is shown instead. */
 function Keep({
   isToKeep,
   choose,
@@ -124,7 +127,7 @@ function Keep({
   );
 }
 
-/** What the host itself says with its question; text of a host, and shown as such. */
+/** Shows the banner and instructions that the host sent with its prompt, labelled as coming from the host. */
 function HostWords({ question }: { readonly question: Question }): ReactElement | null {
   const { word } = useWords();
   if (question.kind !== "password" && question.kind !== "prompts") return null;

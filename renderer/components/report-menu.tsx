@@ -8,7 +8,10 @@ import { saveReport } from "../state/store";
 
 const periods = [1, 7, 30, "last"] as const;
 
-/** Of which time, for whom and in which format. Without a cluster it is of all. */
+/**
+ * A menu for choosing a report's period, anonymisation and format. If `clusterId` is null, the report covers all
+ * clusters.
+ */
 export function ReportMenu({ clusterId }: { readonly clusterId: string | null }): ReactElement {
   const { word, language } = useWords();
   const [days, setDays] = useState<(typeof periods)[number]>(periods[0]);

@@ -8,7 +8,10 @@ interface Props {
   readonly change: (value: ServiceAccess) => void;
 }
 
-/** What the services of a cluster want of who asks them, folded away because most want nothing. Passwords are asked for when they are needed. */
+/**
+ * Fields for a cluster's service credentials, collapsed because most clusters need none. Passwords are prompted for
+ * when needed.
+ */
 export function ServiceAccessFields({ value, change }: Props): ReactElement {
   const { word } = useWords();
   return (

@@ -2,7 +2,7 @@ import { Code } from "@mantine/core";
 import type { ReactElement } from "react";
 import { visible } from "../../contract/logic/visible";
 
-/** What is sent, byte for byte; what would be invisible in it is shown by its number, and nothing is cut off at the edge. */
+/** Shows a command exactly as it is sent, without truncation. Invisible characters are displayed as code points. */
 export function ShownCommand({ text }: { readonly text: string }): ReactElement {
   return (
     <Code block className="shown-command">

@@ -7,22 +7,22 @@ import type { Wanted } from "../state/place";
 
 interface TargetPickerProps {
   readonly offer: RecoveryOffer;
-  /** Selected until the user picks another. */
+  /** The target that is selected until the user picks another. */
   readonly suggested: string;
   readonly isBlocked?: boolean;
   readonly plan: (wanted: Wanted) => void;
 }
 
-/** The rest of a longer list is reached by typing. */
+/** The maximum number of options listed. The user finds other targets by typing. */
 const maxOptions = 100;
 
-/** One button for a recovery, with a searchable list of its targets. A blocked target stays in the list with its reason. */
+/** A button that plans a recovery, with a searchable list of targets. Blocked targets are listed with the reason. */
 export function TargetPicker({ offer, suggested, isBlocked = false, plan }: TargetPickerProps): ReactElement {
   const { word, said } = useWords();
   const { title, targetName } = useActWords();
   const [picked, pick] = useState<string | null>(null);
   const { action, targets } = offer;
-  // A picked target that becomes blocked disables the button. It is never replaced by another.
+  // If the picked target becomes blocked, disable the button. Never switch to another target automatically.
   const target = picked ?? suggested;
   const blockers = new Map(targets.map((one) => [one.target, one.objections]));
   const isOpen = offer.objections.length === 0 && blockers.get(target)?.length === 0;

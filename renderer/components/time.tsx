@@ -5,13 +5,13 @@ import { useWords } from "../i18n/words";
 import { briefAge, clockTime } from "../charts/time-model";
 import { useClock } from "../state/clock";
 
-/** How long something has been so, in its greatest unit. */
+/** Returns the time elapsed since `sinceMs`, formatted in its largest unit. */
 export function useBriefAge(sinceMs: number): string {
   const { language } = useWords();
   return useClock((now) => briefAge(now - sinceMs, language));
 }
 
-/** A moment on the person's own clock, with the one that logs tell on the hover. */
+/** Shows a timestamp in local time, with the full timestamp in a tooltip. */
 export function At({
   atMs,
   withSeconds = false,
@@ -28,7 +28,7 @@ export function At({
   );
 }
 
-/** When a cluster was read, and a warning in plain sight once that is too long ago. */
+/** Shows when a cluster was last polled, highlighted as a warning once the data is stale. */
 export function Read({ takenAt, staleAfterMs }: Seen): ReactElement {
   const { word, language } = useWords();
   const text = useClock((now) => {

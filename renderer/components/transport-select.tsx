@@ -3,14 +3,14 @@ import type { ReactElement } from "react";
 import { transports, transportSchema, type Transport } from "../../contract/model/inventory";
 import { useWords } from "../i18n/words";
 
-/** Which client makes a login. */
+/** A drop-down for choosing the SSH client. */
 export function TransportSelect({
   value,
   change,
   isFirst,
 }: {
   readonly value: Transport;
-  /** Of a dialog: where one begins. */
+  /** Whether this is the dialog's first field and gets the initial focus. */
   readonly isFirst: boolean;
   readonly change: (value: Transport) => void;
 }): ReactElement {

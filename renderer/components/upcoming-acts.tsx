@@ -8,7 +8,7 @@ import { useWords } from "../i18n/words";
 import { ask, go, useStore } from "../state/store";
 import { useClock } from "../state/clock";
 
-/** What is about to be done by itself, on whatever page a person is: they may say no. */
+/** Shows pending automatic recoveries on every page, so that the user can cancel them. */
 export function UpcomingActs(): ReactElement {
   const upcoming = useStore((state) => state.upcoming);
   return (
@@ -51,7 +51,7 @@ function UpcomingAct({
   );
 }
 
-/** It begins with the first reading after the time is up. */
+/** Counts down to an automatic recovery, which starts at the first poll after the countdown ends. */
 function In({ startsAt }: { readonly startsAt: number }): ReactElement {
   const { word, language } = useWords();
   const text = useClock((now) => {

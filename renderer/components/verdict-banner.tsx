@@ -17,7 +17,10 @@ interface VerdictBannerProps {
   readonly assessment: Assessment;
 }
 
-/** The statement that opens a tab, and the recovery that helps. Stale readings are never green and offer no recovery. */
+/**
+ * The status banner at the top of a tab, with the recommended recovery. Stale data is never shown as healthy and offers
+ * no recovery.
+ */
 export function VerdictBanner({ verdict, assessment }: VerdictBannerProps): ReactElement {
   const { word, said, has } = useWords();
   const { title } = useActWords();

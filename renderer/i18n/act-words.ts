@@ -2,11 +2,13 @@ import type { Wanted } from "../state/place";
 import { useWords } from "./words";
 
 export interface ActWords {
-  /** What is done, with its target in the sentence: `Fail over to db-02`. */
+  /** Returns the action's title including its target, such as "Fail over to db-02". */
   readonly title: (act: Wanted) => string;
-  /** What it brings and costs; empty where its engine has no words for that. */
+  /** Describes the action's effect and cost. Returns an empty string if the engine has no description. */
   readonly effect: (act: Wanted) => string;
-  /** A target as a list shows it. Engines name the whole cluster by an English phrase, which is translated here. */
+  /**
+   * Returns a target's display name. Engines use an English phrase for "the whole cluster", which is translated here.
+   */
   readonly targetName: (target: string) => string;
 }
 

@@ -3,7 +3,7 @@ import type { Happening } from "../../contract/logic/story";
 import { useActWords } from "./act-words";
 import { useWords } from "./words";
 
-/** What happened, in one sentence. */
+/** Returns a function that describes an event in one sentence. */
 export function useHappeningWords(): (happening: Happening) => string {
   const { word, said, has } = useWords();
   const { title } = useActWords();

@@ -14,17 +14,23 @@ export interface Words {
   readonly language: Language;
   readonly word: (code: string, facts?: Readonly<Record<string, Fact>>) => string;
   readonly said: (one: Sentence) => string;
-  /** A known figure's text; a text that is a code of the catalogue (a role) is said in its words. */
+  /** Formats a known metric value. A value that is a message code, such as a role, is translated. */
   readonly known: (figure: Figure & { state: "known" }) => string;
   readonly has: (code: string) => boolean;
 }
 
-/** Hundreds of figures have words: heard of from the store, each would be asked at every reading whether they changed. */
+/**
+ * Returns the translator. It comes from a context because hundreds of store subscriptions would each be re-evaluated on
+ * every poll.
+ */
 export function useWords(): Words {
   return useContext(WordsContext);
 }
 
-/** The view's own words and the core's, in the language chosen; for who hands them to all others. */
+/**
+ * Builds the translator for the selected language from the renderer's and the core's messages. Used only by the context
+ * provider.
+ */
 export function useWordsOfStore(): Words {
   const language = useStore((state) => state.preferences.language);
   const ofCore = useStore((state) => state.catalogue);
@@ -33,7 +39,7 @@ export function useWordsOfStore(): Words {
 
 let last: { readonly ofCore: Catalogue; readonly words: Words } | null = null;
 
-/** Hundreds of parts ask for the same words at every drawing: two thousand messages are put together once. */
+/** Returns a cached translator, so that the message catalogues are not merged again on every render. */
 function wordsIn(ofCore: Catalogue, language: Language): Words {
   if (last?.ofCore !== ofCore || last.words.language !== language)
     last = { ofCore, words: makeWords(ofCore, language) };

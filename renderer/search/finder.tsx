@@ -27,13 +27,16 @@ interface Hit {
   readonly id: string;
   readonly label: string;
   readonly about: string;
-  /** Further words that find it. */
+  /** Additional search terms that match this result. */
   readonly keywords?: string;
   readonly sign: ReactElement;
   readonly go: () => void;
 }
 
-/** Ctrl K: the acts that help, then clusters, their tabs and hosts, and findings. `opened` counts how often it was asked for. */
+/**
+ * The Ctrl+K search dialog, which lists suggested actions, clusters, tabs, hosts and findings. It opens each time the
+ * `opened` counter changes.
+ */
 export function Finder({ opened }: { readonly opened: number }): ReactElement {
   const { word } = useWords();
   const [text, setText] = useState("");
@@ -54,7 +57,7 @@ export function Finder({ opened }: { readonly opened: number }): ReactElement {
   );
 }
 
-/** Drawn only while the search is open, so that it costs nothing otherwise. */
+/** Lists the search results. Mounted only while the dialog is open, to avoid computing results otherwise. */
 function Hits({ text }: { readonly text: string }): ReactElement {
   const { word } = useWords();
   const acts = useActs();
@@ -87,7 +90,10 @@ function Hits({ text }: { readonly text: string }): ReactElement {
   );
 }
 
-/** What was read too long ago is not well, and offers nothing. */
+/**
+ * Returns the clusters, most severe first. A cluster with stale data is not shown as healthy and has no suggested
+ * action.
+ */
 function useFleetNow(): readonly ClusterSummary[] {
   const nowMs = useNow();
   const fleet = [...(useStore((state) => state.fleet)?.values() ?? [])];
@@ -96,7 +102,7 @@ function useFleetNow(): readonly ClusterSummary[] {
   );
 }
 
-/** Beyond the worst of each cluster, which stands beside its name. */
+/** Returns search results for all findings except each cluster's worst, which is already shown with the cluster. */
 function useFindings(): readonly Hit[] {
   const { said, has } = useWords();
   return useFleetNow().flatMap(({ clusterId, name, consequences, otherFindings }) =>

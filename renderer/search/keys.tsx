@@ -11,7 +11,7 @@ const useKeys = create<{ readonly isFinderLoaded: boolean; readonly isHelpOpen: 
   () => ({ isFinderLoaded: false, isHelpOpen: false, opened: 0 }),
 );
 
-/** Opens the search over clusters, hosts, pages and acts. */
+/** Opens the search dialog for clusters, hosts, pages and actions. */
 export function openFinder(): void {
   useKeys.setState(({ opened }) => ({ isFinderLoaded: true, opened: opened + 1 }));
 }
@@ -34,7 +34,7 @@ const shown = [
   ["Alt", "ui/key.menu"],
 ] as const;
 
-/** The keys that work everywhere, and the page that names them. */
+/** Registers the global keyboard shortcuts and renders the dialog that lists them. */
 export function Keys(): ReactElement {
   const { word } = useWords();
   const { isFinderLoaded, isHelpOpen, opened } = useKeys();
@@ -82,12 +82,12 @@ function deedOf(event: KeyboardEvent): (() => void) | null {
   return null;
 }
 
-/** Where a person writes, a letter is a letter. */
+/** Returns true if the target is an editable field, where single-key shortcuts must not apply. */
 function isWriting(target: EventTarget | null): boolean {
   return target instanceof HTMLElement && target.matches("input, textarea, select, [contenteditable]");
 }
 
-/** Lets `/` lead to this field while it is on the page. */
+/** Makes the `/` key focus the given field while the field is mounted. */
 export function useFilterKey(field: RefObject<HTMLInputElement | null>): void {
   useEffect(() => {
     const press = (event: KeyboardEvent): void => {

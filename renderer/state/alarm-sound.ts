@@ -1,8 +1,11 @@
-/** Hertz, one after the other: three that rise for what is down, one that is low for what is over, two for what is done by itself. */
+/**
+ * The tone frequencies in hertz: three rising tones for a critical alert, one low tone for a resolved alert, and two
+ * tones for an automatic recovery.
+ */
 const tones = { critical: [660, 880, 1_100], over: [440], "by-itself": [440, 660] } as const;
 const toneSeconds = 0.18;
 
-/** Made by the window itself: no file, and no sound scheme that a desktop may lack. */
+/** Plays an alert sound. The tones are synthesised, so no audio file or system sound theme is needed. */
 export function sound(kind: keyof typeof tones): void {
   const context = new AudioContext();
   const volume = new GainNode(context, { gain: 0.2 });

@@ -13,7 +13,7 @@ function subscribe(heard: () => void): () => void {
   if (waiting.size === 0) {
     nowMs = Date.now();
     timer = setInterval(tick, 1_000);
-    // The timer of a hidden window runs late; what is seen again must be of now.
+    // Timers are throttled while the window is hidden, so update the time as soon as it becomes visible.
     document.addEventListener("visibilitychange", tick);
   }
   waiting.add(heard);
@@ -25,10 +25,13 @@ function subscribe(heard: () => void): () => void {
   };
 }
 
-/** The moment that is shown in place of now; null: now. What stands under it grows no older. */
+/**
+ * The timestamp shown by a historical view, or null for the live view. Components inside a historical view see a frozen
+ * clock.
+ */
 export const Then = createContext<number | null>(null);
 
-/** For a place to go to from there: it is shown as of the same moment. */
+/** Returns the viewed timestamp as route fields, so that a link from a historical view stays at the same time. */
 export function useThen(): { readonly atMs?: number } {
   const atMs = useContext(Then);
   return atMs === null ? {} : { atMs };
@@ -37,15 +40,16 @@ export function useThen(): { readonly atMs?: number } {
 const stands = (): (() => void) => () => undefined;
 
 /**
- * What is made of the time now, once a second: what is shown grows old by itself, also when nothing arrives any more. One timer for the
- * whole window, and a part is drawn again only when what it makes of the time changes: give a text, a number or a flag.
+ * Returns a value derived from the current time, recomputed every second so that ages advance even without new data.
+ * All components share one timer. `make` must return a primitive, because the component re-renders only when the result
+ * changes.
  */
 export function useClock<T extends string | number | boolean | null>(make: (nowMs: number) => T): T {
   const thenMs = useContext(Then);
   return useSyncExternalStore(thenMs === null ? subscribe : stands, () => make(thenMs ?? nowMs));
 }
 
-/** The time now, once a second. */
+/** Returns the current time, updated every second. */
 export function useNow(): number {
   return useClock((now) => now);
 }

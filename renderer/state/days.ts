@@ -4,7 +4,7 @@ import { seriesId } from "../../contract/model/history";
 import { request } from "../api";
 import { levelSpans, type LevelSpan, type Span } from "../charts/history-model";
 
-/** How a cluster's level went over the last day; between two spans nothing was read. */
+/** A cluster's health levels over the last 24 hours. Time between spans was not monitored. */
 export interface Day {
   readonly whole: Span;
   readonly spans: readonly LevelSpan[];
@@ -16,7 +16,7 @@ const level = seriesId({ kind: "level" });
 
 const useDays = create<Readonly<Record<string, Day>>>(() => ({}));
 
-/** Null until it was read. */
+/** Returns a cluster's 24-hour health history, or null until it has loaded. */
 export function useDay(clusterId: string): Day | null {
   return useDays((days) => days[clusterId] ?? null);
 }
@@ -25,7 +25,7 @@ export function useAllDays(): Readonly<Record<string, Day>> {
   return useDays();
 }
 
-/** Reads the last day of these clusters, one after the other, and again every minute while a view shows them. */
+/** Loads the 24-hour health history of the given clusters one at a time, and reloads it every minute while mounted. */
 export function useDaysOf(clusterIds: readonly string[]): void {
   const asked = clusterIds.join("\n");
   useEffect(() => {
@@ -40,7 +40,7 @@ export function useDaysOf(clusterIds: readonly string[]): void {
         const { series, stepMs, gapMs, untilMs } = reply.value;
         days[clusterId] = { whole: { fromMs, untilMs }, spans: levelSpans(series[0]?.points ?? [], stepMs, gapMs) };
       }
-      // At once, so that fifty clusters draw the page once and not fifty times.
+      // Update all clusters together, so that the page renders only once.
       useDays.setState(days);
     };
     void read();

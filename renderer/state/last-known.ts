@@ -4,14 +4,14 @@ const keptSchema = clusterSummarySchema
   .pick({ clusterId: true, level: true, worstFinding: true, takenAt: true })
   .array();
 
-/** Pure. What the next start shows until it has read for itself. */
+/** Serialises the cluster states that the next launch shows until its first poll. */
 export function lastKnownOf(fleet: Iterable<ClusterSummary>): string {
   return JSON.stringify(keptSchema.parse([...fleet]));
 }
 
 /**
- * Pure. Rows that were not read yet say what was known when the app last ran. They stay stale, so none is well, and they offer nothing.
- * What another version has kept otherwise is left out.
+ * Fills clusters that have not been polled yet with their state from the previous session. These rows are marked stale,
+ * so they are never shown as healthy and offer no actions. Saved data in an incompatible format is ignored.
  */
 export function withLastKnown(fleet: readonly ClusterSummary[], kept: string | null): readonly ClusterSummary[] {
   const last = new Map(rowsIn(kept ?? "[]").map((one) => [one.clusterId, one]));

@@ -2,13 +2,13 @@ import { create } from "zustand";
 
 const key = "looked-at";
 const beatMs = 30_000;
-/** Who was away shorter than this has not lost the thread. */
+/** The minimum time without window focus that counts as a new visit. */
 const awayMs = 15 * 60_000;
 
-/** When a person last had this window before them, before they came back; null on the first day. */
+/** The time at which the user's previous visit ended. Null on first use. */
 export const useLookedAt = create<{ readonly atMs: number | null }>(() => ({ atMs: read() }));
 
-/** Keeps the moment while the window has the focus. */
+/** Periodically saves the current time while the window has focus. */
 export function beginLooking(): void {
   const look = (): void => {
     if (!document.hasFocus()) return;

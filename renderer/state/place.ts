@@ -1,22 +1,22 @@
 export const pages = ["overview", "balance", "consistency", "metrics", "servers", "logs", "recovery"] as const;
 export type Page = (typeof pages)[number];
 
-/** The tab that shows each part of a cluster's status. */
+/** Maps each aspect of a cluster's status to the tab that shows it. */
 export const aspectPages = { health: "overview", balance: "balance", consistency: "consistency" } as const;
 
-/** A recovery that is to be planned as soon as its page is there. */
+/** A recovery action and target to plan as soon as the Recoveries tab opens. */
 export interface Wanted {
   readonly action: string;
   readonly target: string;
 }
 
-/** What the window shows. */
+/** Identifies the page that the window shows. */
 export type Place =
-  /** With a moment: as it was known then, in place of now. */
+  /** If `atMs` is set, the page shows the state at that time. */
   | { readonly kind: "fleet"; readonly atMs?: number }
   | { readonly kind: "settings" }
   | { readonly kind: "hosts" }
-  /** What would follow if this host were stopped. */
+  /** The page that shows the impact of stopping a host. */
   | { readonly kind: "host"; readonly node: string }
   | {
       readonly kind: "cluster";
@@ -25,21 +25,21 @@ export type Place =
       readonly wanted?: Wanted;
       /** The metric that the Metrics tab shows first. */
       readonly metric?: string;
-      /** Each page shows what was known at this moment, in place of now; the logs begin there. */
+      /** If set, each tab shows the state at this time, and the logs open at this time. */
       readonly atMs?: number;
     };
 
-/** Going somewhere adds to the browser's own history, so that its keys and the buttons of a mouse lead back and forward. */
+/** Adds a route to the browser history, so that the back and forward keys and mouse buttons work. */
 export function keepPlace(place: Place): void {
   if (JSON.stringify(history.state) !== JSON.stringify(place)) history.pushState(place, "");
 }
 
-/** The same step, told otherwise: going back leads to the one before it. */
+/** Replaces the current browser history entry without adding a new one. */
 export function renamePlace(place: Place): void {
   history.replaceState(place, "");
 }
 
-/** Tells of each step back or forward; gives what ends it. */
+/** Subscribes to back and forward navigation. Returns a function that unsubscribes. */
 export function onReturn(returned: (place: Place) => void): () => void {
   const hear = ({ state }: PopStateEvent): void => returned((state as Place | null) ?? { kind: "fleet" });
   addEventListener("popstate", hear);

@@ -16,26 +16,26 @@ import { sharedWith, withUnchanged, type Fleet } from "./unchanged";
 
 interface Known {
   readonly place: Place;
-  /** Null until the core answered for the first time. */
+  /** Null until the core's first response. */
   readonly fleet: Fleet | null;
-  /** Of the clusters that were opened. */
+  /** The assessments of the clusters that the user has opened, by cluster ID. */
   readonly assessments: Readonly<Record<string, Assessment>>;
   readonly runs: Readonly<Record<string, RunRecord>>;
   readonly journal: Gives<"recovery:journal">;
-  /** Hosts that somebody works on, or did until lately. */
+  /** Current and recently ended host maintenance. */
   readonly maintenance: readonly Maintenance[];
-  /** By cluster, what is about to be done by itself. */
+  /** Pending automatic recoveries, by cluster ID. */
   readonly upcoming: Readonly<Record<string, Upcoming>>;
   readonly questions: readonly Question[];
   readonly progress: readonly Sentence[];
   readonly preferences: Preferences;
   readonly catalogue: Catalogue;
   readonly isCoreRunning: boolean;
-  /** The last refusal, shown until it is closed. */
+  /** The last request error, shown until the user dismisses it. */
   readonly trouble: Sentence | null;
-  /** Where the last report was written, shown until it is closed. */
+  /** The path of the last exported report, shown until the user dismisses it. */
   readonly written: string | null;
-  /** Shown until a person acknowledges each. */
+  /** Notices about corrupt data files, each shown until the user acknowledges it. */
   readonly damage: readonly Damage[];
 }
 
@@ -57,49 +57,52 @@ export const useStore = create<Known>(() => ({
   damage: [],
 }));
 
-/** A refusal is about what was asked where it stands, and is not taken along. */
+/** Navigates to a route and clears the notices that belong to the previous page. */
 export function go(place: Place): void {
   keepPlace(place);
   useStore.setState({ place, trouble: null, written: null });
 }
 
-/** As `go`, where a person has not gone anywhere. */
+/** Changes the route without adding a browser history entry. */
 export function stay(place: Place): void {
   renamePlace(place);
   useStore.setState({ place });
 }
 
-/** Shows what was known of a cluster at a moment. From one moment to the next is no step: back leads to now. */
+/**
+ * Shows a cluster's state at a past time. Moving between past times adds no history entry, so Back returns to the live
+ * view.
+ */
 export function lookAt(clusterId: string, atMs: number): void {
   const { place } = useStore.getState();
   const isThere = place.kind === "cluster" && place.clusterId === clusterId && place.atMs !== undefined;
   (isThere ? stay : go)({ kind: "cluster", clusterId, page: "overview", atMs });
 }
 
-/** What the core says of a run takes the place of what it said before. */
+/** Adds or replaces a run in the store. */
 export function keepRun(run: RunRecord): void {
   useStore.setState(({ runs }) => ({ runs: { ...runs, [run.runId]: run } }));
 }
 
-/** Takes a reply apart: its value, or null with the refusal shown. */
+/** Returns a reply's value. On failure, shows the error and returns null. */
 export async function ask<T>(
   reply: Promise<{ readonly ok: true; readonly value: T } | { readonly ok: false; readonly sentence: Sentence }>,
 ): Promise<T | null> {
   const answered = await reply;
   if (answered.ok) return answered.value;
-  // That the core has stopped is said by its own bar, which goes when it is back.
+  // A stopped core has its own banner, which disappears when the core restarts.
   if (answered.sentence.code !== "request/core-stopped") useStore.setState({ trouble: answered.sentence });
   return null;
 }
 
-/** Loads what is there and keeps it fresh by what the core announces. */
+/** Subscribes to the core's events and loads the initial state. */
 export async function begin(): Promise<void> {
   onReturn((place) => useStore.setState({ place, trouble: null }));
   listen("fleet:changed", showFleet);
-  // Of fifty rows one was read: the others stay what they were, and nothing that shows them is drawn again.
+  // Update only the changed cluster, so that the other rows do not re-render.
   listen("cluster:changed", (row) => {
     const { place } = useStore.getState();
-    // At once with what is shown of it, so that the page is drawn once.
+    // If the cluster is open, update its row and assessment together so that the page renders once.
     if (isShownAt(place, row)) void readCluster(row.clusterId, row);
     else useStore.setState(({ fleet }) => ({ fleet: withRow(fleet, row) }));
   });
@@ -129,7 +132,7 @@ export async function begin(): Promise<void> {
     useStore.setState({ preferences });
     void loadCatalogue();
   });
-  // What stands in for a damaged file is other than what is shown.
+  // Reload everything, because the data that replaces a corrupt file may differ from what is shown.
   listen("damage:changed", () => void load());
   listen("cluster:wanted", ({ clusterId }) => go({ kind: "cluster", clusterId, page: "overview" }));
   listen("alarm:raised", ({ kind }) => {
@@ -141,7 +144,7 @@ export async function begin(): Promise<void> {
     if (state === "running") void load();
   });
   await load();
-  // A run that is owed an answer is shown before anything else.
+  // If a run needs the operator's attention, open it first.
   const owed = [...(useStore.getState().fleet?.values() ?? [])].find(({ openRunId }) => openRunId !== null);
   if (owed !== undefined) go({ kind: "cluster", clusterId: owed.clusterId, page: "recovery" });
 }
@@ -151,7 +154,7 @@ export async function acknowledgeDamage(damageId: string): Promise<void> {
   if (damage !== null) useStore.setState({ damage });
 }
 
-/** Has a report written to where the person chooses; without a cluster it is of all. */
+/** Exports a report to a file that the user chooses. If `clusterId` is null, the report covers all clusters. */
 export async function saveReport(
   clusterId: string | null,
   format: ReportFormat,
@@ -198,7 +201,7 @@ function showFleet(told: readonly ClusterSummary[]): void {
   useStore.setState(({ fleet }) => ({ fleet: withUnchanged(fleet, rows) }));
 }
 
-/** Keeps the fleet for the next start, at which a thousand logins take their time. */
+/** Periodically saves the cluster states for the next launch, because connecting to a large fleet takes a while. */
 export function beginKeeping(): void {
   const keep = (): void => {
     const { fleet } = useStore.getState();
@@ -208,17 +211,20 @@ export function beginKeeping(): void {
   addEventListener("pagehide", keep);
 }
 
-/** One row is no fleet: without the others nothing may be called well. */
+/**
+ * Updates one cluster's row. Does nothing before the fleet has loaded, because a partial list could be misreported as
+ * all healthy.
+ */
 function withRow(fleet: Fleet | null, row: ClusterSummary): Fleet | null {
   return fleet && new Map(fleet).set(row.clusterId, row);
 }
 
-/** Whether more is shown there of a cluster than its row. */
+/** Returns true if the route shows details of the cluster, beyond its summary row. */
 function isShownAt(place: Place, { clusterId, nodes }: ClusterSummary): boolean {
   return place.kind === "cluster" ? place.clusterId === clusterId : place.kind === "host" && nodes.includes(place.node);
 }
 
-/** Asked for by who shows the cluster: all that is known of one is much, and of the others the window needs their rows alone. */
+/** Loads a cluster's assessment. Assessments are large, so only views that show the cluster request one. */
 export async function readCluster(clusterId: string, row?: ClusterSummary): Promise<void> {
   const assessment = await ask(request("cluster:read", { clusterId }));
   useStore.setState(({ assessments, fleet }) => ({
@@ -227,7 +233,7 @@ export async function readCluster(clusterId: string, row?: ClusterSummary): Prom
       assessments: { ...assessments, [clusterId]: sharedWith(assessments[clusterId], assessment) },
     }),
   }));
-  // What a person looks at is read before the rest of a large fleet, after the start and after the desktop slept.
+  // After startup or system sleep, poll the open cluster ahead of the rest of the fleet.
   if (assessment === null || assessment.staleAfterMs <= 0) void request("cluster:refresh", { clusterId });
 }
 

@@ -3,7 +3,10 @@ import type { ClusterSummary } from "../../contract/model/assessment";
 /** The rows of the fleet page by cluster id, in the order in which clusters were added. */
 export type Fleet = ReadonlyMap<string, ClusterSummary>;
 
-/** Pure. The new rows, but each that says what its earlier one said is that earlier one; the whole fleet too where nothing changed. */
+/**
+ * Builds the fleet from new rows, reusing the previous object for each unchanged row, and the previous map if nothing
+ * changed.
+ */
 export function withUnchanged(before: Fleet | null, told: readonly ClusterSummary[]): Fleet {
   const rows = told.map((one) => {
     const earlier = before?.get(one.clusterId);
@@ -15,7 +18,7 @@ export function withUnchanged(before: Fleet | null, told: readonly ClusterSummar
     : new Map(rows.map((one) => [one.clusterId, one]));
 }
 
-/** What is read tells when; the rest can change without a reading. */
+/** Compares two summaries. `takenAt` covers all polled data; the other fields can change without a poll. */
 function isSame(one: ClusterSummary, other: ClusterSummary): boolean {
   return (
     one.takenAt === other.takenAt &&
@@ -31,11 +34,11 @@ function isSame(one: ClusterSummary, other: ClusterSummary): boolean {
 }
 
 /**
- * Pure. What is said now, with each part of it that says what it said before being that earlier part: what shows it alone is not drawn again.
- * For plain data, as the core sends it.
+ * Applies structural sharing: returns `now` with each unchanged part replaced by the same object from `before`, so that
+ * memoised components do not re-render. Supports plain data only.
  */
 export function sharedWith<T>(before: unknown, now: T): T {
-  // A host may tell what is not a number, which is not equal to itself.
+  // Use Object.is, because a value from a host may be NaN.
   if (
     Object.is(before, now) ||
     typeof before !== "object" ||

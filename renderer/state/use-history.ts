@@ -4,11 +4,17 @@ import { request } from "../api";
 
 interface Refresh {
   readonly refreshMs?: number;
-  /** Suspends refreshing, for example while the pointer is on a chart. A change of series or span is still read. */
+  /**
+   * Pauses refreshing, for example while the pointer is over a chart. Changing the series or time span still triggers a
+   * load.
+   */
   readonly isPaused?: boolean;
 }
 
-/** The series of the last `spanMs`, refreshed on a timer; null until the first response. A refused request keeps the last response. */
+/**
+ * Returns the metric history of the last `spanMs`, refreshed periodically, or null until the first response. If a
+ * request fails, the previous data is kept.
+ */
 export function useHistory(
   clusterId: string,
   series: readonly string[],

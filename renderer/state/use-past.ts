@@ -5,7 +5,10 @@ import { request } from "../api";
 const againMs = 10_000;
 const hourMs = 3_600_000;
 
-/** What happened in the last `spanMs`, asked again as time goes by; null until the first answer. Keeps the last answer when one is refused. */
+/**
+ * Returns the events of the last `spanMs`, refreshed periodically, or null until the first response. If a request
+ * fails, the previous data is kept.
+ */
 export function usePast(clusterId: string, spanMs: number): Past | null {
   const [past, setPast] = useState<Past | null>(null);
   useEffect(() => {

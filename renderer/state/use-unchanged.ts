@@ -1,7 +1,7 @@
 import { useState } from "react";
 import { sharedWith } from "./unchanged";
 
-/** What a part is given, the same object while it says the same: a part that remembers what it drew is then left as it is. */
+/** Returns the same object for as long as the value is deeply equal, so that memoised components do not re-render. */
 export function useUnchanged<T extends object | null>(value: T): T {
   const [last, keep] = useState(value);
   const next = sharedWith(last, value);

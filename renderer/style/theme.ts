@@ -1,6 +1,6 @@
 import { Alert, Badge, Button, createTheme, Drawer, Menu, Modal, type CSSVariablesResolver } from "@mantine/core";
 
-/** The look of Mantine's parts; what the app draws itself takes its colours from `look.css`. */
+/** The theme for Mantine components. The app's own components take their colours from `look.css`. */
 export const theme = createTheme({
   fontFamily: "var(--font)",
   fontFamilyMonospace: "var(--mono)",
@@ -22,7 +22,7 @@ export const theme = createTheme({
   },
   components: {
     Button: Button.extend({ defaultProps: { size: "compact-md" }, classNames: { root: "button" } }),
-    // What a badge says is often a sentence, and capitals are hard to read.
+    // Disable upper-casing, because badges often contain whole phrases.
     Badge: Badge.extend({ defaultProps: { tt: "none", radius: 4, fw: 600 } }),
     Alert: Alert.extend({ defaultProps: { radius: 8 } }),
     Menu: Menu.extend({ defaultProps: { shadow: "md", position: "bottom-end" } }),
@@ -31,7 +31,10 @@ export const theme = createTheme({
   },
 });
 
-/** The app's own surfaces and greys; Mantine sets these for each scheme, so that they must be said for each. */
+/**
+ * The app's background, text and border colours. Mantine defines these per colour scheme, so they must be overridden in
+ * both.
+ */
 const own = {
   "--mantine-color-body": "var(--body)",
   "--mantine-color-text": "var(--text)",
@@ -44,7 +47,7 @@ const own = {
   "--mantine-color-placeholder": "var(--dim)",
 };
 
-/** Mantine's tints miss the contrast that text of this size needs. */
+/** Overrides Mantine's light colour variants, which have too little contrast for small text. */
 export const cssVariables: CSSVariablesResolver = () => ({
   variables: {},
   light: {

@@ -10,8 +10,8 @@ interface BareShell {
 }
 
 /**
- * Sweeps a connection of ssh2 and a shell for each address, with no Evenkeel on top: the same script, and one line echoed. It is the least
- * that a sweep can cost this process.
+ * Measures sweeps over plain ssh2 connections, with one shell per address and no Evenkeel code: first with the host
+ * metrics script, then with a single echo. This is the lower bound for the cost of a sweep in this process.
  */
 export async function benchBare(
   addresses: readonly string[],
@@ -47,7 +47,7 @@ function openBareShell(login: ConnectConfig): Promise<BareShell> {
         resolve({ client, channel });
       }),
     );
-    // The cipher that Evenkeel agrees on with the same server.
+    // The same cipher that Evenkeel negotiates with this server.
     client.connect({ ...login, readyTimeout: 0, algorithms: { cipher: ["aes128-gcm@openssh.com"] } });
   });
 }

@@ -13,12 +13,14 @@ import { benchWindow } from "./window";
 import { benchYarn } from "./yarn";
 
 /**
- * `npm run bench [-- --hosts N] [-- --quick] [-- --soak N] [-- --window] [-- --kafka] [-- --cassandra] [-- --hdfs] [-- --yarn]`: how fast a fleet is swept and what a PostgreSQL cycle
- * costs, peers beside it in the same run; what a connection takes, and what stays behind after many of them; what the window costs, and what a
- * large Kafka cluster, ring of Cassandra, HDFS or YARN costs to judge. With --soak it measures connections alone, with --window the window, with --kafka,
- * --cassandra, --hdfs and --yarn those. --kafka-cycle reads a real Kafka of the lab.
- * --start measures the start of the app. `--watch HOSTS --minutes N` watches a fleet, and runs only when it is named.
- * As root it goes into a network of its own first, so that one SSH server can answer on a hundred loopback addresses and on no other.
+ * `npm run bench [-- --hosts N] [-- --quick] [-- --soak N] [-- --window] [-- --kafka] [-- --cassandra] [-- --hdfs] [--
+ * --yarn]` measures fleet sweep time (compared with other tools in the same run), the cost of a PostgreSQL polling
+ * cycle, connection time and leaks, UI cost, and the cost of assessing large Kafka, Cassandra, HDFS and YARN clusters.
+ * --soak runs only the connection benchmark; --window, --kafka, --cassandra, --hdfs and --yarn each run only the named
+ * benchmark. --kafka-cycle polls a real Kafka cluster in the lab. --start measures app startup. `--watch HOSTS
+ * --minutes N` monitors a fleet and runs only when requested. As root, the script first enters its own network
+ * namespace, so that one SSH server can listen on a hundred loopback addresses without being exposed on any other
+ * address.
  */
 async function bench(): Promise<void> {
   const isQuick = process.argv.includes("--quick");
@@ -61,7 +63,7 @@ function inOwnNetwork(): boolean {
   return process.env["EVENKEEL_BENCH_NETWORK"] === "own";
 }
 
-/** Runs this again in a network namespace in which there is nothing but loopback, and with mounts of its own. */
+/** Runs this script again in new network and mount namespaces, with loopback as the only interface. */
 function again(): number {
   const line = 'ip link set lo up && exec "$@"';
   const ended = spawnSync(

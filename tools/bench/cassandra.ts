@@ -15,7 +15,10 @@ const tokensEach = 16;
 type Members = readonly MemberReadings<typeof cassandraSettings, CassandraProbes>[];
 type Opened = Engine<typeof cassandraSettings, CassandraProbes, CassandraSnapshot>;
 
-/** What a large ring costs: to draw it, and to answer what a node that joins, leaves or fails would mean. */
+/**
+ * Measures, for a large ring, the cost of building the ring map and of computing the impact of a node joining, leaving
+ * or failing.
+ */
 export async function benchCassandra(times: number): Promise<void> {
   await cassandra.open(async (opened) => {
     const engine = opened as unknown as Opened;
@@ -31,7 +34,7 @@ export async function benchCassandra(times: number): Promise<void> {
       await timed("to draw the ring, with what moves when a node joins or leaves", () => engine.consistency(snapshot)),
       await timed("to say what the end of each node would mean", () => engine.ifGone(snapshot, new Set())),
       await timed("to say what may fail, for each keyspace and level", () => engine.tolerance(snapshot)),
-      // A snapshot of its own each time: what was worked out for one is kept with it.
+      // Each run uses a new snapshot object, because computed results are cached per snapshot.
       await timed("to say on whom each recovery may act", () => {
         const fresh = { ...snapshot };
         return engine.recoveries.map((recovery) => [recovery.objections(fresh), recovery.targets(fresh)]);
@@ -46,7 +49,7 @@ export async function benchCassandra(times: number): Promise<void> {
 
 const numbers = Array.from({ length: nodeCount }, (_, at) => at);
 
-/** Spread by a hash, so that the ring is the same each time. */
+/** Derives a node's tokens from a hash, so that every run uses the same ring. */
 const tokensOf = (node: number): readonly string[] =>
   Array.from({ length: tokensEach }, (_, turn) =>
     String(createHash("sha256").update(`${node} ${turn}`).digest().readBigInt64BE()),

@@ -9,7 +9,10 @@ import { noKeyStorage } from "../../main/store/secrets";
 import { startEmbeddedCluster, whatIsMissing, type EmbeddedCluster } from "../lab/embedded/embedded-cluster";
 import { measure, median, rssMiB } from "./measure";
 
-/** Reads a real three-member PostgreSQL cluster `cycles` times through the whole core: what a cycle costs here and starts there. */
+/**
+ * Polls a real three-member PostgreSQL cluster `cycles` times through the full core. Reports the client's cost per
+ * cycle and the number of processes started on the nodes.
+ */
 export async function benchCycle(cycles: number): Promise<void> {
   const missing = whatIsMissing();
   if (missing !== null) return console.log(`The PostgreSQL cycle is left out: ${missing}`);
@@ -37,7 +40,7 @@ export async function benchCycle(cycles: number): Promise<void> {
     if (cluster === undefined) throw new Error(`nothing was found: ${JSON.stringify(found.problems)}`);
     const { clusterId } = await ask("discovery:keep", { name: "bench", cluster });
     const cycle = (): Promise<void> => ask("cluster:refresh", { clusterId });
-    // The first cycles connect, log in, ask once a minute's facts and meet cold code.
+    // Warm up: the first cycles connect, log in, run the once-a-minute probes and execute unoptimized code.
     for (let warm = 0; warm < 8; warm += 1) await cycle();
     const before = forkMarks(lab);
     const startedAt = performance.now();
@@ -46,7 +49,7 @@ export async function benchCycle(cycles: number): Promise<void> {
     const after = forkMarks(lab);
     await pause(tookMs);
     const idle = forkMarks(lab);
-    // One login makes PostgreSQL start one process: a count that misses it would count nothing.
+    // Sanity check for the counter: each login makes PostgreSQL start one process, which must be counted.
     for (const { name } of lab.nodes) await lab.psql(name, "SELECT 1");
     const logins = forkMarks(lab);
     if (idle !== null && logins !== null && started(idle, logins) < lab.nodes.length)
@@ -71,8 +74,9 @@ export async function benchCycle(cycles: number): Promise<void> {
 type ForkMarks = readonly number[];
 
 /**
- * The kernel numbers all that is started in a process table of its own one after another, so the numbers tell how many there were.
- * The mark itself is the number of the process that reads it. Null where the nodes have no process table of their own.
+ * Returns the last PID allocated on each node, or null if the nodes have no PID namespaces. PIDs in a namespace are
+ * sequential, so the difference between two values is the number of processes started. The value itself is the PID of
+ * the process that reads it.
  */
 function forkMarks(lab: EmbeddedCluster): ForkMarks | null {
   if (lab.seclusion !== "namespaces") return null;
@@ -87,7 +91,10 @@ function started(before: ForkMarks, after: ForkMarks): number {
   return after.reduce((sum, mark, at) => sum + mark - (before[at] ?? 0) - 1, 0);
 }
 
-/** The node's SSH server: the process that was started with its configuration and has a second number inside the node. */
+/**
+ * Returns the PID of the node's SSH server: the process that was started with this config file and has a second PID
+ * inside the node's namespace.
+ */
 function insideNode(configPath: string): string {
   const found = readdirSync("/proc").find((pid) => {
     if (!/^\d+$/.test(pid)) return false;
@@ -97,7 +104,7 @@ function insideNode(configPath: string): string {
         /^NSpid:\t\d+\t\d+$/m.test(readFileSync(`/proc/${pid}/status`, "utf8"))
       );
     } catch {
-      // A process that ended meanwhile.
+      // The process has already exited.
       return false;
     }
   });

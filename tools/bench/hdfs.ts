@@ -12,7 +12,10 @@ const blockCount = 100_000_000;
 type Opened = Engine<typeof hdfsSettings, HdfsProbes, HdfsSnapshot>;
 type Members = readonly MemberReadings<typeof hdfsSettings, HdfsProbes>[];
 
-/** What a large HDFS costs: to read the answer in which its active NameNode tells of all DataNodes, and to judge it with each of them watched. */
+/**
+ * Measures, for a large HDFS cluster, the cost of parsing the active NameNode's report on all DataNodes and of
+ * assessing the cluster with every DataNode monitored.
+ */
 export async function benchHdfs(times: number): Promise<void> {
   await hdfs.open(async (opened) => {
     const engine = opened as unknown as Opened;
@@ -54,7 +57,7 @@ function siteIn(members: Members, member: string): HdfsSite {
   return found.site;
 }
 
-/** What was recorded of three DataNodes, with as many as are wanted in their place. */
+/** Returns the recorded NameNode response with its three DataNodes replaced by `dataNodeCount` generated ones. */
 function largeAnswer(): string {
   const raw = readResponse("hdfs", "healthy", "h1:namenode", "nameNode");
   const start = raw.indexOf("{");
@@ -72,7 +75,7 @@ function largeAnswer(): string {
   return raw.slice(0, start) + JSON.stringify(body, null, 2);
 }
 
-/** The recorded NameNodes and JournalNodes, and a DataNode of each name. */
+/** Returns the recorded NameNodes and JournalNodes, plus one DataNode for each generated name. */
 function membersOf(recorded: Members, view: unknown): Members {
   const [dataNode] = recorded.filter(({ site }) => site.member === "h3:datanode");
   if (dataNode?.readings.dataNode?.kind !== "value") throw new Error("the recording has a DataNode that answers");

@@ -2,10 +2,16 @@ import { startLab, whyNoLab } from "../lab/start-lab";
 import { openConsole, verdict } from "../lab/console";
 import { measure, median } from "./measure";
 
-/** Each shell that sshd has started, with the page faults of the children it has waited for: no process starts without some. */
+/**
+ * Lists each shell started by sshd with the page fault count of its finished children. Every new process causes page
+ * faults, so an unchanged count means that the shell started none.
+ */
 const shellsScript = "for p in $(pgrep -x sh -P $(pgrep -d, -x sshd)); do cut -d' ' -f1,11 /proc/$p/stat; done";
 
-/** Reads three real brokers and three controllers through the whole core: what a cycle costs here and starts there. */
+/**
+ * Polls three real brokers and three controllers through the full core. Reports the client's cost per cycle and the
+ * number of hosts on which a process was started.
+ */
 export async function benchKafkaCycle(cycles: number): Promise<void> {
   const why = whyNoLab("kafka");
   if (why !== null) return console.log(`The Kafka cycle is left out: ${why}`);
@@ -20,7 +26,8 @@ export async function benchKafkaCycle(cycles: number): Promise<void> {
     if (cluster === undefined) throw new Error("no cluster was found");
     await desk.keep(cluster, "bench");
     await desk.until((seen) => verdict(seen).length === 0);
-    // As after ten minutes of watching: until then much of the time is the compiler's.
+    // Warm up with the equivalent of ten minutes of monitoring. Before that, much of the time is spent in the JIT
+    // compiler.
     for (let warm = 0; warm < 120; warm += 1) await desk.read();
     const shells = () => Promise.all(cluster.nodes.map(({ node }) => lab.run(node, shellsScript)));
     const before = await shells();

@@ -1,4 +1,4 @@
-/** Topics as a broker tells of them, in the order it is asked to put them in. */
+/** A topic as a broker reports it in a Metadata response. Topics are encoded in the order given. */
 export interface ToldTopic {
   readonly name: string;
   readonly partitions: readonly {
@@ -9,10 +9,13 @@ export interface ToldTopic {
   }[];
 }
 
-/** What `metadataFrame` writes is of this version. */
+/** The version of the Metadata API that `metadataFrame` encodes. */
 export const metadataVersion = 13;
 
-/** An answer to `Metadata` byte for byte as a broker of 4.x sends it, without its length and number: the codec reads answers and writes none. */
+/**
+ * Encodes a `Metadata` response exactly as a 4.x broker sends it, without the length prefix and correlation ID. This is
+ * needed because the app's codec only decodes responses.
+ */
 export function metadataFrame(
   brokers: readonly { readonly nodeId: number; readonly host: string; readonly rack: string }[],
   topics: readonly ToldTopic[],
@@ -62,7 +65,7 @@ class Frame {
     for (const one of all) write(one);
   }
 
-  /** No tagged field follows. */
+  /** Writes an empty list of tagged fields. */
   tags(): this {
     return this.zeros(1);
   }
@@ -71,7 +74,7 @@ class Frame {
     return Buffer.from(this.bytes.subarray(0, this.at));
   }
 
-  /** One more than it is, seven bits a byte, the lowest first. */
+  /** Writes the length plus one as an unsigned varint: seven bits per byte, least significant first. */
   private length(value: number): void {
     let rest = value + 1;
     for (; rest > 127; rest >>= 7) this.bytes[this.at++] = (rest & 127) | 128;

@@ -4,7 +4,7 @@ import { frameAt, inGallery } from "../gallery/open-gallery";
 import { clusterOfCase } from "../gallery/recorded-fleet";
 import { scrolled } from "./scrolled";
 
-/** The recorded cluster in whose place the generated one is shown. */
+/** The ID of the recorded cluster that the generated cluster replaces in the gallery. */
 export const shownAs = "kafka/healthy";
 
 interface Frame {
@@ -12,7 +12,7 @@ interface Frame {
   tell(name: string, told: unknown): void;
 }
 
-/** How the pages of a large cluster open, update and scroll in the real window. */
+/** Measures how the pages of a large cluster open, update and scroll in the real window. */
 export async function benchKafkaView(assessment: Assessment): Promise<void> {
   await inGallery(async (page, address) => {
     const wish = { language: "en", colours: "light", clusterIds: [shownAs], run: null };
@@ -31,7 +31,7 @@ export async function benchKafkaView(assessment: Assessment): Promise<void> {
       await page.waitForTimeout(1_500);
       return ((await readCpuMs()) - beforeMs).toFixed(0);
     };
-    // Parsed beforehand, so that handing the assessment to the page is not measured.
+    // Parses the assessment in the page in advance, so that the transfer time is not measured.
     const prepare = (): Promise<void> => {
       const next = { ...assessment, takenAt: Date.now() };
       return page.evaluate(
@@ -48,7 +48,7 @@ export async function benchKafkaView(assessment: Assessment): Promise<void> {
       );
     await prepare();
     await deliver();
-    // Only the generated cluster has that many.
+    // Wait for the generated cluster, which is the only one with this many servers.
     await page.getByText(`${assessment.members.length} servers`).first().waitFor();
     const tabs = ["Balance", "Consistency", "Metrics", "Servers", "Recoveries", "Health"];
     const open = (at: number): Promise<void> =>

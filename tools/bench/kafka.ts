@@ -28,8 +28,9 @@ type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 type Kafka = Engine<typeof kafkaSettings, KafkaProbes, KafkaSnapshot>;
 
 /**
- * What a cluster of 40,000 partitions costs: to read its answers, to judge them, to plan moves, and to show it. Consumer groups read half of its
- * topics. Moves are planned where its last broker has just come and is empty.
+ * Measures, for a cluster of 40,000 partitions, the cost of parsing responses, assessing the cluster, planning
+ * reassignments and rendering. Consumer groups read half of the topics. Reassignments are planned for a cluster whose
+ * last broker is new and empty.
  */
 export async function benchKafka(times: number): Promise<void> {
   await kafka.open(async (opened) => {
@@ -82,7 +83,7 @@ function assessed(engine: Kafka, members: Members): Assessment {
 }
 
 interface Answers {
-  /** The answer of a server to one of its probes; null for what it is not asked. */
+  /** Returns a server's response to a probe, or null if the probe does not apply to that server. */
   of(server: number, probe: string): string | null;
 }
 
@@ -125,7 +126,10 @@ function membersOf({ settings, probes }: Kafka, answers: Answers, takenAt = 0): 
   });
 }
 
-/** Topics whose partitions lie on so many of the brokers, in three racks, each with its leader leading. */
+/**
+ * Builds probe responses for topics spread over `holding` brokers in three racks, with every partition led by its
+ * preferred leader.
+ */
 function answersOf(holding: number): Answers {
   const topics = Array.from({ length: topicCount }, (_, topic) => ({
     name: `topic-${topic}`,
@@ -150,7 +154,7 @@ function answersOf(holding: number): Answers {
     observers: brokers.map(caughtUp),
   };
   const racked = brokers.map((nodeId) => ({ nodeId, host: `k${nodeId}`, rack: `rack-${nodeId % 3}` }));
-  // Each broker tells of them in an order of its own.
+  // Each broker lists the topics in a different order.
   const frames = Array.from({ length: 6 }, (_, at) =>
     metadataFrame(racked, [...topics.slice(at * 100), ...topics.slice(0, at * 100)]),
   );
@@ -184,7 +188,10 @@ type Topics = readonly {
   readonly partitions: readonly { readonly partitionIndex: number; readonly replicaNodes: readonly number[] }[];
 }[];
 
-/** What only this broker tells, by probe: its disk, the ends of what it leads, and the groups that it keeps, each of which reads one topic. */
+/**
+ * Builds the responses specific to one broker, keyed by probe: its log directory, the end offsets of the partitions it
+ * leads, and the consumer groups it coordinates. Each group reads one topic.
+ */
 function ownAnswersOf(topics: Topics, broker: number): ReadonlyMap<string, string> {
   const errorCode = 0;
   const kept = topics.filter((_topic, at) => at < groupCount && (at % brokerCount) + 1 === broker);

@@ -2,7 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** What is held once all that can go has gone. */
+/** Returns the heap size in MiB after forcing garbage collection. */
 export async function heapMiB(): Promise<number> {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
@@ -15,13 +15,13 @@ export async function heapMiB(): Promise<number> {
 
 export interface Measured {
   readonly name: string;
-  /** One a sweep. */
+  /** Elapsed time of each run. */
   readonly wallMs: readonly number[];
-  /** Of this process; null where other processes do the work. */
+  /** CPU time of this process for each run, or null if other processes do the work. */
   readonly cpuMs: readonly number[] | null;
 }
 
-/** Does the same thing several times, one after another, and takes the time and this process's own processor time of each. */
+/** Runs `work` several times in sequence and records the elapsed time and this process's CPU time for each run. */
 export async function measure(
   name: string,
   times: number,

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { CDPSession, ElectronApplication, Page } from "@playwright/test";
 import type { Gives, Reply, RequestName, Takes } from "../../contract/ipc/channels";
 
-/** Asks the core as the window does. */
+/** Sends a request to the core through the same API that the window uses. */
 export async function ask<N extends RequestName>(page: Page, name: N, argument: Takes<N>): Promise<Gives<N>> {
   const reply = await page.evaluate<Reply<N>>(`evenkeel.request["${name}"](${JSON.stringify(argument)})`);
   if (!reply.ok) throw new Error(`${name}: ${JSON.stringify(reply.sentence)}`);
@@ -18,7 +18,10 @@ export async function corePid(app: ElectronApplication): Promise<number> {
 
 const tickMs = 10;
 
-/** As the kernel counts it, of all threads; `mostMB` is the most it ever had resident. Throws once the process has ended. */
+/**
+ * Returns the CPU time of all threads and the resident memory of a process, read from /proc. `mostMB` is the peak
+ * resident size. Throws if the process has exited.
+ */
 export function usedBy(pid: number): { readonly cpuMs: number; readonly nowMB: number; readonly mostMB: number } {
   const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
   const [user, system] = stat

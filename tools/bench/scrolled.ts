@@ -3,7 +3,7 @@ import { metric } from "./real-app";
 
 const frames = 240;
 
-/** Down and up again, a step each frame. */
+/** Scrolls the page down and back up, one step per frame, and returns a summary of the frame rate and CPU time. */
 export async function scrolled(page: Page): Promise<string> {
   const cost = await page.context().newCDPSession(page);
   await cost.send("Performance.enable", { timeDomain: "threadTicks" });

@@ -17,14 +17,15 @@ import { startSshd } from "../lab/sshd";
 import { heapMiB, measure, median, rssMiB, type Measured } from "./measure";
 
 const limits = { deadlineMs: 60_000, maxBytes: 1 << 16 };
-/** What a long session may cost: nothing that stays behind after a host was closed. */
+/** The maximum heap growth allowed in a long session. Closing a host must not leak memory. */
 const mostGrowthMiB = 5;
 const transports = ["built-in", "system"] as const;
 type Transport = (typeof transports)[number];
 
 /**
- * Connects to one real sshd, runs a command and closes, `cycles` times through one access: what a connection takes, and what stays behind.
- * With EVENKEEL_HEAP_SNAPSHOTS=DIRECTORY a heap snapshot is written there after the warm-up and at the end.
+ * Connects to a real sshd, runs a command and disconnects, `cycles` times with one `Access` instance. Measures
+ * connection time and leaks. With EVENKEEL_HEAP_SNAPSHOTS=DIRECTORY, writes a heap snapshot there after the warm-up and
+ * at the end.
  */
 export async function benchSoak(cycles: number): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-soak-"));
@@ -35,7 +36,7 @@ export async function benchSoak(cycles: number): Promise<void> {
     address: "127.0.0.1",
     port: await freePort(["127.0.0.1"]),
     authorizedKeys: [readFileSync(`${keyPath}.pub`, "utf8").trim()],
-    // Nobody's own shell start-up files take part.
+    // Override HOME so that the user's shell startup files are not run.
     config: ["LogLevel ERROR", `SetEnv HOME=${directory}`],
   });
   const knownHosts = join(directory, "known_hosts");
@@ -99,7 +100,7 @@ function print({ name, wallMs, cpuMs }: Measured): void {
 interface Held {
   readonly heapMiB: number;
   readonly rssMiB: number;
-  /** Timers, sockets and other things that keep the event loop going. */
+  /** The number of timers, sockets and other handles that keep the event loop alive. */
   readonly resources: number;
 }
 
@@ -134,7 +135,7 @@ function words({ heapMiB, rssMiB: resident, resources }: Held): string {
 }
 
 async function held(snapshot?: "before" | "after"): Promise<Held> {
-  // What was closed a moment ago lingers for as long as its last grace periods.
+  // Recently closed connections hold resources until their grace periods expire.
   await pause(1_500);
   const heap = await heapMiB();
   const directory = process.env["EVENKEEL_HEAP_SNAPSHOTS"];

@@ -14,8 +14,9 @@ const clusterCount = 50;
 const hostsEach = 20;
 
 /**
- * From the start of the built app until it shows what it knew of 1,000 hosts, and how that page scrolls. A first start finds all hosts refusing,
- * and keeps that; from then on they take the connection and are silent, so that all that is shown is what was kept.
+ * Measures the time from launching the built app until it shows the saved state of 1,000 hosts, and how that page
+ * scrolls. On the first launch all hosts refuse connections, and the app saves that state. On later launches they
+ * accept connections but never respond, so the page shows only saved state.
  */
 export async function benchStart(times: number): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-start-"));
@@ -56,7 +57,7 @@ async function inApp(directory: string, config: string, use: (launched: Launched
 }
 
 async function tellPainted({ app, page }: Launched): Promise<void> {
-  // Asked at every frame.
+  // The condition is checked on every frame.
   const shown = await page.waitForFunction(
     () => document.querySelector("main")?.textContent.includes("Last read") === true && Date.now(),
   );

@@ -18,7 +18,7 @@ import { startSshd } from "../lab/sshd";
 import { benchBare } from "./bare";
 import { measure, median, rssMiB, type Measured } from "./measure";
 
-/** What the peers ask for: the files that the pulse reads, with one program. */
+/** The command used for comparison runs: a single `cat` of the files that the host metrics probe reads. */
 const peerCommand = [
   "cat",
   "/proc/loadavg",
@@ -30,7 +30,10 @@ const peerCommand = [
 ] as const;
 const limits = { deadlineMs: 60_000, maxBytes: 1 << 20 };
 
-/** Sweeps `hosts` loopback addresses behind one real sshd: the pulse, what ssh2 alone costs, one exec a host on the same connections, and clush. */
+/**
+ * Sweeps `hosts` loopback addresses served by one real sshd. Compares the host metrics probe with plain ssh2, with one
+ * exec per host on the same connections, and with clush.
+ */
 export async function benchSweep(hosts: number, sweeps: number): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-bench-"));
   const root = process.getuid?.() === 0;
@@ -44,7 +47,8 @@ export async function benchSweep(hosts: number, sweeps: number): Promise<void> {
     address: root ? "0.0.0.0" : "127.0.0.1",
     port: await freePort([root ? "0.0.0.0" : "127.0.0.1"]),
     authorizedKeys: [readFileSync(`${keyPath}.pub`, "utf8").trim()],
-    // Nobody's own shell start-up files take part: they can make every exec many times dearer, for all but the pulse.
+    // Override HOME so that the user's shell startup files are not run. They can make every exec many times slower,
+    // while the host metrics probe would be unaffected.
     config: ["MaxStartups 1000:30:2000", "PerSourceMaxStartups none", "LogLevel ERROR", `SetEnv HOME=${home}`],
   });
   const configPath = join(directory, "ssh_config");
@@ -108,7 +112,7 @@ async function report(
     if (ending.kind !== "exited" || ending.code !== 0) throw new Error(`${name}: ${JSON.stringify(ending)}`);
   };
   const sweep = (ask: (name: string) => Promise<void>): Promise<unknown> => Promise.all(names.map(ask));
-  // The first sweeps meet cold code and sleeping shells; they are not what a console does all day.
+  // Warm up: the first sweeps hit unoptimized code and idle shells, so they do not represent steady state.
   for (let warm = 0; warm < 100; warm += 1) await sweep(pulse);
   const ours = await measure("Evenkeel's pulse", sweeps, () => sweep(pulse));
   const rss = rssMiB();
@@ -136,7 +140,10 @@ function print(row: Measured, ours: Measured, hosts: number): void {
   console.log(`  ${row.name}: ${wall.toFixed(1)} ms a sweep${cpu}${factor}`);
 }
 
-/** Warm: the masters are up before the first measured sweep. Its own start is part of it, as it is for who uses it. */
+/**
+ * Measures clush with its SSH control masters already connected. The startup time of clush is included, because its
+ * users also wait for it.
+ */
 async function clush(
   names: readonly string[],
   sweeps: number,
@@ -144,7 +151,7 @@ async function clush(
   directory: string,
 ): Promise<Measured> {
   const options = `-F ${configPath} -o ControlMaster=auto -o ControlPersist=120 -o ControlPath=${directory}/%C`;
-  // clush fills in percent signs itself.
+  // clush expands percent signs, so they must be escaped.
   const once = (): Promise<void> =>
     new Promise((resolve, reject) => {
       const child = spawn(

@@ -14,20 +14,21 @@ import { median } from "./measure";
 import { ask, corePid, usedBy } from "./real-app";
 import { addressOf, clusterAt, membersEach, startRedisCluster, startServer, writeConfig } from "./watched-fleet";
 
-/** One host leaves this often, and is back after that long. */
+/** How often a host is taken off the network, and how long it stays offline. */
 const leavesEveryMs = 30_000;
 const staysAwayMs = 60_000;
-/** One cluster is forgotten this often, and another one added. */
+/** How often one cluster is removed and another is added. */
 const changesEveryMs = 60_000;
-/** In clusters. */
+/** The number of clusters that are connected concurrently. */
 const loginsAtOnce = 3;
 const tellsEveryMs = 120_000;
 const levelNames: readonly Level[] = ["ok", "watch", "degraded", "critical", "unknown"];
 
 /**
- * Watches `hosts` hosts for some minutes in the built app, its window hidden: Redis clusters of six, each host an address of its own
- * before one real OpenSSH server and one of six real Redis servers. All the time hosts fall off the network and come back, and clusters are
- * forgotten and added. Processor time and memory are those of the core's process.
+ * Monitors `hosts` hosts for `minutes` minutes in the built app with its window hidden. The hosts form Redis clusters
+ * of six. Each host has its own address, but all share one real OpenSSH server and six real Redis servers. Throughout
+ * the run, hosts go offline and return, and clusters are removed and added. CPU time and memory are measured for the
+ * core process.
  */
 export async function benchWatch(hosts: number, minutes: number): Promise<void> {
   if (process.getuid?.() !== 0) throw new Error("--watch needs root, for a network of its own");
@@ -59,7 +60,10 @@ export async function benchWatch(hosts: number, minutes: number): Promise<void> 
   }
 }
 
-/** Drawn without a graphics card, and with the priority that it takes as root, it would leave the core no processor. It is still told of every reading. */
+/**
+ * Hides the window and resets the priority of the app's processes. With software rendering and the priority it gets as
+ * root, the window would starve the core of CPU. The window still receives every reading.
+ */
 async function putWindowAside({ app, page }: Launched): Promise<void> {
   await page.locator(".side-foot button").dispatchEvent("click", {}, { timeout: 180_000 });
   await page.addStyleTag({ content: "body { display: none }" });
@@ -70,7 +74,10 @@ async function putWindowAside({ app, page }: Launched): Promise<void> {
   for (const { pid } of processes) setPriority(pid, 0);
 }
 
-/** One cluster after the other comes on the network: all hosts share this machine's processors, and a login costs a host much more than the desktop. */
+/**
+ * Brings the clusters online gradually, because all hosts share this machine's CPUs and a login costs the server much
+ * more than the client.
+ */
 async function bringUp({ app, page }: Launched, clusters: readonly Cluster[]): Promise<void> {
   const startedAt = performance.now();
   console.log(`\n${clusters.length * membersEach} hosts in ${clusters.length} clusters, from the start of the app:`);
@@ -136,7 +143,10 @@ async function watch(
   );
 }
 
-/** Little processor time is worth nothing where nothing is read for it. */
+/**
+ * Summarizes reachability, health and reading age across the fleet. Low CPU usage is meaningful only if the readings
+ * stay current.
+ */
 async function fleetWords(page: Page): Promise<string> {
   const fleet = await ask(page, "fleet:read", undefined);
   const levels = levelNames.map(
@@ -158,13 +168,13 @@ async function keep(page: Page, { engine, nodes, members, name }: Cluster): Prom
 }
 
 interface Coming {
-  /** Throws what went wrong meanwhile. */
+  /** Throws if a background change to the fleet has failed. */
   check(): void;
   words(): string;
   stop(): void;
 }
 
-/** Hosts fall off the network without a word and come back; clusters are forgotten, and others added. */
+/** Starts timers that take hosts off the network without warning, bring them back, and remove and add clusters. */
 function comeAndGo(page: Page, directory: string, kept: Kept[]): Coming {
   const atStart = kept.length;
   let gone = 0;
@@ -172,7 +182,7 @@ function comeAndGo(page: Page, directory: string, kept: Kept[]): Coming {
   let failure: Error | null = null;
   const away = new Set<string>();
   const leave = (): void => {
-    // Evenly over the fleet, never two of one cluster at once.
+    // Spread the outages evenly over the fleet, so that no cluster loses two hosts at once.
     const cluster = kept[(gone * 7) % kept.length];
     if (cluster === undefined) return;
     const address = addressOf(cluster.at * membersEach + (gone % membersEach));
@@ -188,7 +198,7 @@ function comeAndGo(page: Page, directory: string, kept: Kept[]): Coming {
     const old = kept.shift();
     if (old === undefined) return;
     await ask(page, "cluster:forget", { clusterId: old.clusterId });
-    // Beyond those of the start there are as many again, taken in turn.
+    // There are twice as many cluster definitions as initial clusters, and they are used in rotation.
     const at = (atStart + changed) % (atStart * 2);
     changed += 1;
     kept.push({ clusterId: await keep(page, clusterAt(directory, at)), at });

@@ -10,7 +10,10 @@ import { startSshd, type Sshd } from "../lab/sshd";
 export const membersEach = 6;
 const firstRedisPort = 7_101;
 
-/** Without it each host would look for its server among the processes of all hosts. */
+/**
+ * Returns the path of a server's PID file. Without a PID file, each simulated host would search the processes of all
+ * hosts for its server.
+ */
 const pidFileOf = (directory: string, at: number): string => join(directory, `redis-${at}.pid`);
 
 export async function startRedisCluster(directory: string): Promise<readonly RedisProcess[]> {
@@ -29,7 +32,8 @@ export async function startRedisCluster(directory: string): Promise<readonly Red
   }
   const addresses = servers.map(({ port }, at) => `127.1.0.${at + 1}:${port}`);
   execFileSync("redis-cli", ["--cluster", "create", ...addresses, "--cluster-replicas", "1", "--cluster-yes"]);
-  // A host whose server is late counts its sockets. Here those are the eight thousand of all hosts, and counting them makes the others late too.
+  // Hide each server's /proc/PID/net. If a server responds slowly, Evenkeel counts the sockets on its host. Here that
+  // would cover the 8,000 sockets of all simulated hosts and delay the other hosts too.
   for (const at of servers.keys())
     execFileSync("mount", [
       "-t",

@@ -16,32 +16,36 @@ const shown = "redis-cluster/healthy";
 const other = "postgresql/healthy";
 const servers = 20;
 
-/** What the real view costs in a window of its own: by its main thread's processor time, so that other work on the machine does not count. */
+/**
+ * Measures the cost of the real UI in its own window. Uses the CPU time of the main thread, so that other load on the
+ * machine does not affect the result.
+ */
 export async function benchWindow(times: number): Promise<void> {
   const { start, whole } = codeKiB();
   console.log(
     `\nThe window: ${start} KiB of code at its start, gzip (${whole} KiB with all that is loaded when needed)`,
   );
   await inGallery(async (page, address) => {
-    // What is measured is processor time; how long it takes is the machine's matter.
+    // Only CPU time is measured, so allow a long timeout for slow machines.
     page.setDefaultTimeout(180_000);
     const cost = await page.context().newCDPSession(page);
     await cost.send("Performance.enable", { timeDomain: "threadTicks" });
     const clusterIds = fleetAround(shown, true);
     const wish = { language: "en", colours: "light", clusterIds, run: null };
 
-    // Judged before, once each: that is the core's work, not the window's.
+    // Assess every cluster in advance, because assessment is the core's work and must not count against the window.
     for (const one of clusterIds) assessmentOfCase(one, nowMs());
     const beganAt = performance.now();
     await page.goto(frameAt(address, wish, { kind: "fleet" }));
     await page.getByRole("table", { name: "Clusters" }).getByRole("row").nth(3).waitFor();
     const tookMs = Math.round(performance.now() - beganAt);
-    // Only then the frame has gone to its place, and goes nowhere by itself any more.
+    // After this attribute is set, the gallery frame has reached its initial route and does not navigate again.
     await page.locator("[data-drawn]").waitFor({ state: "attached" });
     const hosts = clusterIds.reduce((sum, one) => sum + clusterOfCase(one).nodes.length, 0);
     console.log(`  fleet of ${clusterIds.length} clusters with ${hosts} hosts: first rows after ${tookMs} ms`);
 
-    // Not by the mouse: rows far below get their height when they come in sight, and move away under it.
+    // Use the keyboard, because off-screen rows get their height only when scrolled into view and would shift under the
+    // mouse.
     await page
       .getByRole("row")
       .getByRole("button", { name: clusterOfCase(shown).name, exact: true })
@@ -67,7 +71,7 @@ export async function benchWindow(times: number): Promise<void> {
   });
 }
 
-/** Of the code that `index.html` asks for, and of all of it. */
+/** Returns the gzipped size of the scripts that `index.html` loads, and of all scripts. */
 function codeKiB(): { readonly start: number; readonly whole: number } {
   const directory = "out/renderer";
   const page = readFileSync(join(directory, "index.html"), "utf8");
@@ -79,7 +83,10 @@ function codeKiB(): { readonly start: number; readonly whole: number } {
   return { start: sizeOf(assets.filter((name) => page.includes(name))), whole: sizeOf(assets) };
 }
 
-/** Tells the view of one reading after another, with every figure changed, and waits until each is drawn. */
+/**
+ * Sends the UI a series of readings with every metric changed, waits for each to render, and returns the CPU time of
+ * each.
+ */
 async function readings(
   page: Page,
   cost: CDPSession,
@@ -105,18 +112,18 @@ async function readings(
     });
     spentMs.push(((await metric(cost, "TaskDuration")) - before) * 1000);
   }
-  // The first few are drawn by code that is not compiled yet.
+  // Discard the first samples, which run before the JIT compiler has optimized the code.
   return spentMs.slice(Math.floor(times / 4));
 }
 
-/** What the gallery's frame and this leave in the window. */
+/** The globals that the gallery frame and this benchmark set on `window`. */
 interface Telling {
   readonly tell: (name: string, told: unknown) => void;
   readonly told: ClusterSummary | null;
   readonly given: Record<string, unknown>;
 }
 
-/** The recorded cluster with more servers than it has, of which every figure is another one each time. */
+/** Returns the recorded assessment with additional servers, and with metric values that change on every call. */
 function changed(clusterId: string, turn: number): Assessment {
   const assessment = assessmentOfCase(clusterId, nowMs());
   const other = (figures: readonly NamedFigure[], at: number): NamedFigure[] =>

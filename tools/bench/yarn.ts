@@ -12,7 +12,7 @@ const nodeManagerCount = 2_000;
 type Opened = Engine<typeof yarnSettings, YarnProbes, YarnSnapshot>;
 type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
 
-/** What a large YARN costs to judge, with each of its NodeManagers watched. */
+/** Measures the cost of assessing a large YARN cluster with every NodeManager monitored. */
 export async function benchYarn(times: number): Promise<void> {
   await yarn.open(async (opened) => {
     const engine = opened as unknown as Opened;
@@ -25,7 +25,9 @@ export async function benchYarn(times: number): Promise<void> {
   });
 }
 
-/** The recorded ResourceManagers, and copies of one NodeManager, which the active one lists. */
+/**
+ * Returns the recorded ResourceManagers plus many copies of one NodeManager, all listed by the active ResourceManager.
+ */
 function membersOf(recorded: Members): Members {
   const hosts = Array.from({ length: nodeManagerCount }, (_, at) => `w${at}`);
   const nodeManager = recorded.find(({ site }) => site.member === "y3:nodemanager");

@@ -12,7 +12,7 @@ import { startEmbeddedCluster, type EmbeddedCluster } from "../lab/embedded/embe
 import { describeMissingPostgres, providePostgres } from "../lab/embedded/install-postgres";
 import { walkMainJob } from "./walk";
 
-/** Opens the app on a real cluster that exists as long as the app is open. */
+/** Opens the app on a real temporary cluster, which is removed when the app closes. */
 async function demo(): Promise<void> {
   if (!providePostgres()) {
     console.error(`The demo cannot start: ${describeMissingPostgres()}`);
@@ -33,7 +33,7 @@ async function demo(): Promise<void> {
   }
 }
 
-/** Finds the cluster over SSH, as a person would let the app do, and keeps it. */
+/** Discovers the cluster over SSH and saves it, as a user would in the app. */
 async function keepCluster(lab: EmbeddedCluster, directory: string): Promise<void> {
   const nothing = (): Promise<null> => Promise.resolve(null);
   const core = createCore({

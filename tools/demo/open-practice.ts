@@ -12,8 +12,9 @@ const name = "practice";
 const passwordOf = (engine: string): string => (engine === "cassandra" ? "cassandra" : postgresPassword);
 
 /**
- * Opens a second app, which knows none of the person's clusters, at the plan of a recovery on a cluster of the lab. All of it is gone when `use`
- * has ended; `isPlanned` is false where the recovery is not offered, and the app then shows why.
+ * Starts a lab cluster and a separate app instance without the user's clusters, then opens the plan for a recovery.
+ * Everything is removed when `use` finishes. `isPlanned` is false if the recovery is unavailable, in which case the app
+ * shows the reason.
  */
 export async function withPractice(
   { action, hostCount }: { readonly action: string; readonly hostCount?: number | undefined },
@@ -49,7 +50,7 @@ async function prepare(lab: Lab, engine: string, action: string, directory: stri
   }
 }
 
-/** By no words of the window, which speaks the person's language. */
+/** Navigates to the recovery plan. The selectors avoid UI text, because the window is in the user's language. */
 async function leadTo(page: Page, password: string, action: string | null): Promise<void> {
   page.setDefaultTimeout(120_000);
   const question = page.locator("input[type=password]");

@@ -1,4 +1,5 @@
-// `npm run practise postgresql/failover [HOSTS]`: a recovery on a real cluster of the lab, which exists for as long as the window is open.
+// `npm run practise postgresql/failover [HOSTS]` lets the user try a recovery on a real lab cluster. The cluster is
+// removed when the window closes.
 import { engines } from "../../main/engine/registry";
 import { whyNoLab } from "../lab/start-lab";
 import { withPractice } from "./open-practice";

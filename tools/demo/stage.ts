@@ -7,7 +7,7 @@ interface Scene {
   readonly lab: Lab;
   readonly desk: Console;
   readonly leader: string;
-  /** One that could take over from it. */
+  /** A member that could take over from the leader. */
   readonly follower: string;
   readonly kill: (member: string) => Promise<void>;
 }
@@ -21,7 +21,10 @@ const failedOver: Staging = async ({ kill, leader, desk }) => {
   await desk.recover("postgresql/failover", await firstTarget(desk, "postgresql/failover"));
 };
 
-/** What has to befall a healthy cluster before a recovery is offered. The others need nothing, or a fault of the person's own making. */
+/**
+ * The faults that must be injected into a healthy cluster before each recovery is offered. Recoveries not listed here
+ * need no fault, or one that the user injects.
+ */
 const stagings: Readonly<Record<string, Staging>> = {
   "postgresql/failover": leaderKilled,
   "postgresql/start-primary": leaderKilled,
@@ -50,7 +53,9 @@ const stagings: Readonly<Record<string, Staging>> = {
   },
 };
 
-/** Breaks the cluster as the recovery needs it, and yields whom that could act on; null where it is not offered. */
+/**
+ * Injects the fault that the recovery requires and returns its first target, or null if the recovery is not offered.
+ */
 export async function stage(lab: Lab, desk: Console, action: string): Promise<string | null> {
   const staging = stagings[action];
   if (staging === undefined) {

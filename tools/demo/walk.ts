@@ -5,7 +5,10 @@ import type { EmbeddedCluster } from "../lab/embedded/embedded-cluster";
 
 const patient = { timeout: 90_000 };
 
-/** Opens the app, kills the primary, fails over, lets the old one rejoin and exports the report, through the window alone. */
+/**
+ * Opens the app, kills the primary, fails over, rejoins the old primary and exports the report. Every recovery is run
+ * through the UI.
+ */
 export async function walkMainJob(
   lab: EmbeddedCluster,
   directory: string,
@@ -16,7 +19,7 @@ export async function walkMainJob(
   const picture = (name: string): Promise<unknown> => page.screenshot({ path: join(artifacts, `${name}.png`) });
   try {
     await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
-    // Not by an empty list of findings: a busy machine is itself worth one.
+    // Count the standbys instead of expecting no findings, because a busy machine can itself cause a finding.
     await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, patient);
     await picture("1-healthy");
     console.log("The cluster is healthy. Killing its primary, keel-1.");
@@ -43,12 +46,12 @@ export async function walkMainJob(
   }
 }
 
-/** Plans, confirms as a person must, runs, and waits until fresh readings have proven it. */
+/** Opens a recovery plan, confirms it as a user would, runs it, and waits until fresh readings verify the result. */
 export async function recover(page: Page, action: string, planned: () => Promise<unknown>): Promise<void> {
   await page.getByRole("tab", { name: "Recoveries" }).click();
   const act = page.getByRole("button", { name: action, exact: true });
   await act.click();
-  // The plan's own button has the same words.
+  // Wait for the plan to open, because its run button has the same label as the button just clicked.
   await expect(page.getByText("Checked before it starts")).toBeVisible(patient);
   await expect(act).toBeDisabled();
   await page.getByLabel("Confirmation").pressSequentially("demo");

@@ -9,9 +9,11 @@ import { playRound, type Outcome, type Round } from "./round";
 import { password, subjects, type Subject } from "./subjects";
 
 /**
- * `npm run drill ENGINE [-- --rounds N] [-- --seed N] [-- --fault NAME]`: fault after fault on a real cluster of the lab, with automatic recovery on
- * and a client that writes to every server. Ends with 1 where there were two leaders, a loss that no failover explains, or a cluster left broken.
- * With `--by-hand` nothing is automatic, and the first button of the overview is pressed ten seconds after a finding appears.
+ * `npm run drill ENGINE [-- --rounds N] [-- --seed N] [-- --fault NAME]` injects a series of faults into a real lab
+ * cluster, with automatic recovery enabled and a client writing to every server. Exits with 1 if there were two
+ * leaders, if writes were lost that no failover explains, or if the cluster was left broken. With `--by-hand`,
+ * automatic recovery is off and the first action suggested on the overview page is run ten seconds after a finding
+ * appears.
  */
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -39,7 +41,10 @@ console.log(`${played.length} rounds played, ${unplayed} broken off`);
 const isBad = played.some((one) => one.hadTwoLeaders || one.lostOtherwise > 0 || one.left.length > 0);
 process.exitCode = isBad || unplayed > 0 ? 1 : 0;
 
-/** Every fault equally often, in an order of chance. Where starting is allowed it comes before a failover, so every other pass goes without. */
+/**
+ * Builds rounds that use every fault equally often, in random order. Automatic start takes precedence over failover, so
+ * it is disabled in every second pass.
+ */
 function roundsOf(count: number, seed: number): Round[] {
   const chances = fc.sample(fc.nat(100), { seed, numRuns: count, unbiased: true });
   return fc
@@ -53,7 +58,10 @@ function roundsOf(count: number, seed: number): Round[] {
     }));
 }
 
-/** Until a round leaves the cluster broken. Each has a desktop of its own: one would rightly refuse to act so often in a day. */
+/**
+ * Runs rounds on a new lab until one leaves the cluster broken. Each round uses a new Evenkeel instance, because a
+ * single instance would hit its daily limit of automatic recoveries.
+ */
 async function playOnNewLab(subject: Subject): Promise<void> {
   const lab = await startLab(engine);
   try {

@@ -5,28 +5,31 @@ export interface Scene {
   readonly unit: string;
   readonly leader: string;
   readonly others: readonly [string, ...string[]];
-  /** From 0 to 1. */
+  /** A random number from 0 to 1. */
   readonly chance: number;
 }
 
-/** What befalls a cluster, and how its cause ends. What it has broken stays broken: to mend that is what is drilled. */
+/**
+ * How to inject a fault and how to remove its cause. Removing the cause does not repair the cluster, because the repair
+ * is what the drill tests.
+ */
 interface Fault {
   begin(scene: Scene): Promise<unknown>;
-  /** Where it is not the usual time. */
+  /** How long the fault lasts, if different from the default. */
   readonly lastsMs?: number;
   end?(scene: Scene): Promise<unknown>;
 }
 
 const hung: Fault = {
   begin: ({ lab, leader, unit }) => lab.faults.hang(leader, unit),
-  // A recovery may have ended it meanwhile.
+  // Ignore failure, because a recovery may already have killed the process.
   end: ({ lab, leader, unit }) => lab.attempt(leader, `systemctl kill -s CONT ${unit}`),
 };
 
 export const faults: Readonly<Record<string, Fault>> = {
   "leader-killed": { begin: ({ lab, leader, unit }) => lab.faults.kill(leader, unit) },
   "replica-killed": { begin: ({ lab, others, unit }) => lab.faults.kill(others[0], unit) },
-  // The first wakes before it can be fenced, the second after.
+  // With "leader-hung" the leader resumes before it can be fenced; with "leader-hung-long" it resumes afterwards.
   "leader-hung": hung,
   "leader-hung-long": { ...hung, lastsMs: 100_000 },
   "leader-cut-off": {
@@ -45,7 +48,7 @@ export const faults: Readonly<Record<string, Fault>> = {
     begin: ({ lab, leader, others, unit }) =>
       Promise.all([leader, others[0]].map((host) => lab.faults.kill(host, unit))),
   },
-  // Its unit starts it again at about the time at which an automatic recovery would begin.
+  // systemd restarts the leader at about the time when an automatic recovery would start.
   "restart-races": {
     begin: ({ lab, leader, unit, chance }) =>
       lab.faults.crash(leader, unit, Math.round(28 + 14 * chance), { onlyMain: false }),

@@ -17,20 +17,23 @@ export interface Round {
 }
 
 export interface Outcome extends Seen {
-  /** The overview had named the successor before; null where there was none. */
+  /** Whether the overview page had predicted the new leader. Null if the leader did not change. */
   readonly wasForetold: boolean | null;
   readonly runs: readonly RunRecord[];
-  /** What was still wrong when the time was up. */
+  /** The problems that remained when the round timed out. */
   readonly left: readonly string[];
 }
 
-/** Longer than an automatic recovery waits before it begins. Until then nobody mends the cause or presses a button. */
+/**
+ * The default fault duration, which is longer than the delay before an automatic recovery starts. The drill does not
+ * remove the cause during this time.
+ */
 const aloneMs = 50_000;
 const mostMs = 190_000;
 const writesEveryMs = 200;
 let lastId = 0;
 
-/** One fault on a healthy cluster that `desk` watches, until it is healthy again. */
+/** Injects one fault into a healthy cluster monitored by `desk`, and waits until the cluster is healthy again. */
 export async function playRound(lab: Lab, subject: Subject, desk: Console, round: Round): Promise<Outcome> {
   const before = await desk.until((seen) => wrongIn(seen).length === 0);
   const { clusterId } = before;
@@ -59,18 +62,24 @@ export async function playRound(lab: Lab, subject: Subject, desk: Console, round
   return { ...seen, wasForetold, runs: await desk.ask("recovery:runs", { clusterId }), left };
 }
 
-/** A host's disks are read once a minute, which the next round need not wait for. */
+/**
+ * Lists the cluster's problems. Disk findings are ignored, because disks are polled only once a minute and the next
+ * round need not wait for that.
+ */
 const wrongIn = (seen: Assessment): readonly string[] =>
   verdict(seen).filter((one) => !/^watch |linux\/Disk/.test(one));
 
-/** Stands in for a person who sits before the overview when it happens. */
+/** Simulates an operator who is watching the overview page when the fault occurs. */
 async function watchByHand(desk: Console, forMs: number): Promise<void> {
   const pressed = new Set<string>();
   for (const until = performance.now() + forMs; performance.now() < until; await pause(1_000))
     await pressWhatHelps(desk, await desk.read(), pressed);
 }
 
-/** Ends the cause, and does as a person would who follows the overview. */
+/**
+ * Removes the cause of the fault, then runs the actions suggested on the overview page as an operator would. Returns
+ * the remaining problems.
+ */
 async function seeThrough(
   desk: Console,
   clusterId: string,
@@ -91,7 +100,10 @@ async function seeThrough(
   }
 }
 
-/** The first button on the overview, against what has lasted for ten seconds; each once. */
+/**
+ * Runs the first action that the overview page suggests for a finding older than ten seconds. Each action runs only
+ * once.
+ */
 async function pressWhatHelps(
   desk: Console,
   { findings, recoveries }: Assessment,
@@ -125,7 +137,7 @@ async function keepWriting(
       const [id, sentAt] = [(lastId += 1), performance.now()];
       if (await client.write(id)) writes.push({ id, host, sentAt, acknowledgedAt: performance.now() });
     } catch {
-      // The fault at work: what was not acknowledged counts for nothing.
+      // Errors are expected during a fault. Unacknowledged writes are not recorded.
       client?.close();
       client = null;
     }

@@ -7,20 +7,20 @@ export const password = "postgres";
 const answerMs = 2_000;
 
 export interface Client {
-  /** Whether the server acknowledged it; rejects where the connection is of no more use. */
+  /** Resolves to whether the server acknowledged the write. Rejects if the connection is no longer usable. */
   write(id: number): Promise<boolean>;
   close(): void;
 }
 
-/** A cluster of the lab that is drilled, under the name of its recipe. */
+/** A lab cluster that a drill can run against, registered under its recipe name. */
 export interface Subject {
-  /** Where that is not the name of its engine. */
+  /** The engine ID, if it differs from the recipe name. */
   readonly engine?: string;
   readonly hosts: readonly [string, ...string[]];
   readonly unit: string;
   prepare(lab: Lab): Promise<void>;
   connect(address: string): Promise<Client>;
-  /** The ids that a server has, a line each. */
+  /** A shell command that prints the IDs stored on a server, one per line. */
   readonly keptScript: string;
 }
 
@@ -52,7 +52,7 @@ function postgres(hosts: Subject["hosts"], unit: string): Subject {
       return {
         close,
         write: async (id) => {
-          // A standby would write each refusal to its log.
+          // Check the role first, because a standby would log every rejected write.
           const { rows } = await client.query<{ standby: boolean }>("select pg_is_in_recovery() as standby");
           return rows[0]?.standby === false && (await client.query(`insert into drill values (${id})`)).rowCount === 1;
         },
@@ -66,7 +66,8 @@ const sentinel: Subject = {
   unit: "redis-server",
   keptScript: "redis-cli smembers drill",
   prepare: async (lab) => {
-    // Without the first a master that is started again has nothing, and without the second one that is cut off writes on beside the new one.
+    // Without appendonly, a restarted master has no data. Without min-replicas-to-write, a partitioned master keeps
+    // accepting writes alongside the new master.
     const settings = "appendonly yes appendfsync always min-replicas-to-write 1 min-replicas-max-lag 1";
     for (const { name: host } of lab.hosts)
       await lab.run(host, `redis-cli config set ${settings} && redis-cli config rewrite`);

@@ -1,4 +1,4 @@
-/** One write that a server acknowledged. Times are of one monotonic clock, in milliseconds. */
+/** A write that a server acknowledged. Times are in milliseconds on a single monotonic clock. */
 export interface Write {
   readonly id: number;
   readonly host: string;
@@ -6,21 +6,27 @@ export interface Write {
   readonly acknowledgedAt: number;
 }
 
-/** What a client that writes to every server all the time has seen of one round. */
+/** The results of one round, as observed by a client that writes continuously to every server. */
 export interface Seen {
-  /** A server took a write that was sent after another had taken over from it. */
+  /** True if a server accepted a write that was sent after another server had replaced it as leader. */
   readonly hadTwoLeaders: boolean;
-  /** The longest time in which nobody took one. */
+  /** The longest period during which no server accepted a write. */
   readonly outageMs: number;
-  /** Who took writes after the first leader; null where nobody did. */
+  /** The host that accepted writes after the first leader, or null if there was none. */
   readonly successor: string | null;
-  /** Missing in the end, and the last that a replaced leader took: replication is asynchronous, and a failover's plan says so. */
+  /**
+   * The number of lost writes that were the last ones accepted by a replaced leader. Such losses are expected with
+   * asynchronous replication, and the failover plan warns about them.
+   */
   readonly lostAtEnd: number;
-  /** Missing in the end, and anything else. */
+  /** The number of all other lost writes. */
   readonly lostOtherwise: number;
 }
 
-/** Pure. `writes` are in the order of their acknowledgements; `kept` is what the last leader has. */
+/**
+ * Computes the outage and data loss of a round. `writes` must be in order of acknowledgement; `kept` holds the IDs
+ * stored on the final leader.
+ */
 export function seenOf(writes: readonly Write[], kept: ReadonlySet<number>): Seen {
   const hosts = [...new Set(writes.map(({ host }) => host))];
   const takenOverAt = new Map(

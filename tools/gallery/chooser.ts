@@ -1,7 +1,10 @@
 import { pages, type Place } from "../../renderer/state/place";
 import type { Wish } from "./recorded-core";
 
-/** Chooses case, page, colours and language; the view beside it is drawn anew at each choice, and the address keeps them. */
+/**
+ * The gallery's controls for case, page, color scheme and language. Each change reloads the preview and is saved in the
+ * URL.
+ */
 const form = document.querySelector<HTMLFormElement>("#chooser");
 const view = document.querySelector<HTMLIFrameElement>("#view");
 if (form === null || view === null) throw new Error("the page lacks its chooser");
@@ -54,7 +57,7 @@ function show(): void {
 form.addEventListener("change", show);
 show();
 
-/** The source was changed and built: the view is drawn anew. */
+/** Reload the preview whenever the source has been rebuilt. */
 let seen = "";
 setInterval(() => {
   void fetch("/builds")

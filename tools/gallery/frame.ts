@@ -1,11 +1,11 @@
 import type { Place } from "../../renderer/state/place";
 import type { Wish } from "./recorded-core";
 
-/** The real view on a bridge whose answers come from recordings. */
+/** Runs the real UI with a fake IPC bridge whose responses come from recordings. */
 const asked = new URLSearchParams(location.search);
 const wish = JSON.parse(asked.get("wish") ?? "{}") as Wish;
 
-/** By request, what whoever measures the view has it answered in place of a recording. */
+/** Responses that a benchmark sets to override the recorded ones, keyed by request name. */
 const given: Record<string, unknown> = {};
 
 async function request(name: string, taken: unknown): Promise<unknown> {
@@ -30,7 +30,7 @@ const bridge = {
   on: new Proxy({}, { get: (_target, name) => (listener: (told: unknown) => void) => listen(String(name), listener) }),
 };
 Object.defineProperty(window, "evenkeel", { value: bridge });
-// Recordings tell nothing new; what measures the view does.
+// Emits an event to the UI. Only benchmarks use this, because recordings never change.
 const tell = (name: string, told: unknown): void => listeners.get(name)?.forEach((one) => one(told));
 Object.assign(window, { tell, given });
 

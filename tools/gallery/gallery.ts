@@ -6,8 +6,9 @@ import { pictures, tourPrefix, type Picture } from "./pictures";
 import { serveGallery } from "./serve";
 
 /**
- * Every view over every recorded case, without a cluster: `npm run gallery` serves it and follows changes of the source,
- * `npm run gallery -- --pictures [words]` writes pictures of the views whose names hold a part of each word: `--pictures redis,etcd overview en-light`.
+ * Shows every view for every recorded case, without a cluster. `npm run gallery` serves the gallery and rebuilds it
+ * when the source changes. `npm run gallery -- --pictures [words]` saves screenshots of the views whose names match
+ * every argument, with commas separating alternatives: `--pictures redis,etcd overview en-light`.
  */
 async function main([first, ...words]: readonly string[]): Promise<void> {
   if (first !== "--pictures") {
@@ -40,7 +41,7 @@ async function take(page: Page, address: string, picture: Picture, path: string)
   await page.goto(frameAt(address, wish, place));
   await page.locator("[data-drawn]").waitFor({ state: "attached", timeout: 120_000 });
   await act?.(page);
-  // Histories are asked for when their chart is there, and views are loaded when they are opened.
+  // Wait for lazy loading: charts request their history once they are mounted, and views load when they are opened.
   await page.waitForLoadState("networkidle");
   await page.evaluate(() => document.fonts.ready.then(() => undefined));
   await page.screenshot({ path, animations: "disabled" });

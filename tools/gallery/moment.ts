@@ -1,5 +1,5 @@
 const begunAt = Date.now();
-/** Pictures are all of one moment, however long they take; what is served follows the clock. */
+/** Screenshots all use one fixed time, however long they take. The interactive gallery uses the real clock. */
 const isPictured = process.argv.includes("--pictures");
 
 export const nowMs = (): number => (isPictured ? begunAt : Date.now());

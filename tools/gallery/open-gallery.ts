@@ -4,7 +4,10 @@ import { electronProgram } from "../setup/electron-runtime.mjs";
 import { nowMs } from "./moment";
 import { serveGallery } from "./serve";
 
-/** Shows the gallery in a window of the real Electron while `use` works with it; without a display it makes one. Frames are counted by the real clock only. */
+/**
+ * Opens the gallery in a real Electron window for the duration of `use`, starting a virtual display if needed. Frame
+ * rates can be measured only with the real clock.
+ */
 export async function inGallery(
   use: (page: Page, address: string) => Promise<void>,
   clock: "standing" | "real" = "standing",
@@ -18,7 +21,7 @@ export async function inGallery(
   });
   try {
     const page = await app.firstWindow();
-    // The first page waits until every case of its fleet is judged.
+    // Use a long timeout, because the first page waits until every recorded case in its fleet has been assessed.
     page.setDefaultTimeout(120_000);
     if (clock === "standing") await page.clock.setFixedTime(nowMs());
     page.on("pageerror", (error) => console.error(error));
@@ -30,7 +33,7 @@ export async function inGallery(
   }
 }
 
-/** Where the view stands that a wish and a place describe. */
+/** Returns the URL of the gallery frame for the given options and route. */
 export function frameAt(address: string, wish: unknown, place: unknown): string {
   const asked = new URLSearchParams({ wish: JSON.stringify(wish), place: JSON.stringify(place) });
   return `${address}frame.html?${asked.toString()}`;

@@ -4,7 +4,7 @@ import { nowMs } from "./moment";
 import { fleetAround, type Wish } from "./recorded-core";
 import { allClusterIds } from "./recorded-fleet";
 
-/** The pictures of the README and of the tour, which are kept with the project. */
+/** The name prefix of the screenshots for the README and the tour, which are committed to the repository. */
 export const tourPrefix = "tour-";
 
 export interface Picture {
@@ -13,7 +13,7 @@ export interface Picture {
   readonly place: Place;
   readonly width: number;
   readonly height: number;
-  /** What a person does before the picture is taken. */
+  /** User interactions to perform before the screenshot is taken. */
   readonly act?: (page: Page) => Promise<void>;
 }
 
@@ -52,11 +52,14 @@ const tour: readonly Picture[] = (
   place,
   width: 1280,
   height: 800,
-  // Of lines that all servers write the known ones tell most.
+  // Filter the logs page to recognized lines, which are the most informative.
   ...(name === "logs" && { act: (page: Page) => page.getByRole("checkbox").check() }),
 }));
 
-/** Every page of every recorded case, the fleet at several sizes, and each stage of a recovery; light and dark, in both languages. */
+/**
+ * Screenshots of every page of every recorded case, the fleet at several sizes, and each stage of a recovery, in both
+ * color schemes and both languages.
+ */
 const everyLook: readonly Picture[] = looks.flatMap((look) => {
   const ending = `${look.language === "en" ? "en" : "zh"}-${look.colours}`;
   const of = (

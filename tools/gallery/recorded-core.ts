@@ -24,23 +24,26 @@ import { replay } from "../record/case";
 import { nowMs } from "./moment";
 import { allClusterIds, assessmentOfCase, clusterOfCase, engineOfCase, nameOfCase } from "./recorded-fleet";
 
-/** What the chooser of the gallery sets; it travels with every request. */
+/** The options selected in the gallery's controls. They are sent with every request. */
 export interface Wish {
-  /** Clusters of the fleet: the chosen case and others, or every case there is. */
+  /** The clusters in the fleet: the selected case plus some others, or all cases. */
   readonly clusterIds: readonly string[];
   readonly language: Language;
   readonly colours: "light" | "dark";
-  /** What became of the recovery that helps; null: none was run. */
+  /** The state of the simulated recovery run, or null if no recovery was run. */
   readonly run: RunRecord["state"] | null;
-  /** The act that helps is about to start by itself. */
+  /** True if the suggested recovery is about to start automatically. */
   readonly isUpcoming?: true;
-  /** Left out: a moment ago. */
+  /** When the cluster was last polled. Defaults to just now. */
   readonly read?: "not-yet" | "long-ago";
 }
 
 type Answers = { readonly [N in RequestName]?: (taken: Takes<N>, wish: Wish) => Gives<N> | Promise<Gives<N>> };
 
-/** Answers the view from recordings as the core answers it from clusters; what is not here is refused by name. */
+/**
+ * Request handlers that stand in for the core, using recordings instead of live clusters. A request without a handler
+ * fails with an error that names it.
+ */
 export const answers: Answers = {
   "about:read": () => ({ version: "gallery", electron: "", engines: [] }),
   "catalogue:read": ({ language }) => ({ ...catalogues[language] }),
@@ -112,7 +115,10 @@ function fakeRecords(clusterId: string): Gives<"automatic:read">["records"] {
   ];
 }
 
-/** As it is now, if what is wrong had begun by then; nobody has kept what was before. */
+/**
+ * Simulates the assessment at an earlier time by removing findings that started later. Returns null if all findings
+ * started later, because no earlier state is recorded.
+ */
 function thenOf(clusterId: string, atMs: number): Assessment | null {
   const now = assessmentOfCase(clusterId, nowMs());
   const findings = now.findings.filter(({ firstSeenAt }) => firstSeenAt <= atMs);
@@ -121,7 +127,7 @@ function thenOf(clusterId: string, atMs: number): Assessment | null {
     : { ...now, takenAt: atMs - 20_000, findings, recoveries: [] };
 }
 
-/** What is known of one cluster calls nobody. */
+/** Returns a notification mute for one example cluster, and null for all others. */
 function muteOf(clusterId: string): Mute | null {
   const fromMs = nowMs() - 600_000;
   return clusterId === "redis-cluster/limits"
@@ -140,7 +146,10 @@ function readOf(clusterId: string, wish: Wish): Assessment | null {
   return wish.read === "long-ago" ? assessmentOfCase(clusterId, nowMs() - 2 * 3_600_000) : nowOf(clusterId, wish);
 }
 
-/** What became of a primary that was killed once pg-2 took over: the recording of a stopped standby, each server in the place of the next. */
+/**
+ * Returns the current assessment. To show the state after a completed failover to pg-2, it reuses the recording of a
+ * stopped standby with the server names rotated by one.
+ */
 function nowOf(clusterId: string, { run, clusterIds }: Wish): Assessment {
   const assessment = assessmentOfCase(clusterId, nowMs());
   if (run !== "done" || clusterId !== clusterIds[0] || clusterId !== "postgresql/primary-killed") return assessment;
@@ -151,7 +160,7 @@ function nowOf(clusterId: string, { run, clusterIds }: Wish): Assessment {
   return { ...(JSON.parse(turned) as Assessment), clusterId, name: assessment.name };
 }
 
-/** A plan from the recording, made by the same code as in the core; only the way to the hosts is made up. */
+/** Builds a plan from the recording with the same code that the core uses. Only the SSH access is faked. */
 async function planOf(
   clusterId: string,
   action: string,
@@ -196,7 +205,10 @@ async function planOf(
   return "draft" in drafted ? { plan: drafted.draft.plan } : drafted;
 }
 
-/** Of what helps, the first that a recording holds enough for; of a healthy cluster the restart of all. */
+/**
+ * Returns the plan of the first suggested recovery that can be planned from the recording. Falls back to a rolling
+ * restart, for example for a healthy cluster.
+ */
 async function planThatHelps(clusterId: string): Promise<Plan> {
   const { findings, recoveries } = assessmentOfCase(clusterId, nowMs());
   const acts = worstFirst(findings).flatMap((one) => actsFor(one, findings, recoveries));
@@ -209,7 +221,7 @@ async function planThatHelps(clusterId: string): Promise<Plan> {
   throw new Error(`nothing can be done on ${clusterId}`);
 }
 
-/** A run of the act that helps, as if it had come this far. */
+/** Builds a fake run of the suggested recovery in the given state. */
 async function fakeRun(clusterId: string, state: RunRecord["state"]): Promise<RunRecord> {
   const plan = await planThatHelps(clusterId);
   const approvedAt = nowMs() - 20_000;
@@ -278,13 +290,16 @@ async function fakeRun(clusterId: string, state: RunRecord["state"]): Promise<Ru
 
 const stepsMs = { hour: 10_000, day: 60_000, week: 600_000 };
 
-/** How far the successor was behind before its primary was killed. */
+/** The replication lag of the failover candidate before its primary was killed. */
 const lagBefore: Readonly<Record<string, number>> = {
   "postgresql/primary-killed member/postgresql/figure.lagBytes/pg-2": 48_000,
   "postgresql/primary-killed member/postgresql/figure.lagTime/pg-2": 1_800,
 };
 
-/** Recordings are of one moment: what came before is drawn by a sine, and the level was well until its findings began. */
+/**
+ * Generates metric history from sine waves, because a recording covers only one point in time. The health level is "ok"
+ * until the first finding starts.
+ */
 function fakeHistory(
   clusterId: string,
   series: readonly string[],
@@ -297,7 +312,7 @@ function fakeHistory(
   const beganAt = Math.min(untilMs, ...assessment.findings.map(({ firstSeenAt }) => firstSeenAt));
   const seed = clusterId.length * 7;
   const times = Array.from({ length: Math.floor(spanMs / stepMs) }, (_, at) => fromMs + at * stepMs).filter(
-    // Nobody looked for a while.
+    // Simulate a gap in monitoring for some clusters.
     (atMs) => seed % 3 !== 0 || Math.abs(atMs - (untilMs - 30_000_000)) > 7_000_000,
   );
   const figures = figuresOf(assessment);
@@ -317,7 +332,7 @@ function fakeHistory(
         const value = atMs < beganAt ? (lagBefore[`${clusterId} ${one}`] ?? last) : last;
         if (value === null) return [];
         const mean = value * (1 + 0.2 * Math.sin((at + phase) / 17) + 0.05 * Math.sin(at / 2.3));
-        // Counts of partitions and blocks do not wobble.
+        // Keep partition and block counts constant.
         if (one.startsWith("state/")) return [{ atMs, low: value, mean: value, high: value }];
         return [{ atMs, low: mean * 0.95, mean, high: mean * 1.05 }];
       });
@@ -326,7 +341,10 @@ function fakeHistory(
   };
 }
 
-/** A dozen clusters of different engines and states beside the chosen one, or every one there is. */
+/**
+ * Returns the selected cluster plus about a dozen clusters of different engines and states, or all clusters if
+ * `isWhole` is set.
+ */
 export function fleetAround(clusterId: string, isWhole: boolean): readonly string[] {
   const all = allClusterIds();
   const wanted = [
@@ -339,7 +357,7 @@ export function fleetAround(clusterId: string, isWhole: boolean): readonly strin
   return [...new Set([clusterId, ...(isWhole ? all : [...wanted, ...well, "redis-cluster/healthy-unbalanced"])])];
 }
 
-/** All was well until the recorded findings began. */
+/** Generates an event history in which the cluster was healthy until the recorded findings started. */
 function fakePast(clusterId: string, fromMs: number, untilMs: number): Gives<"past:read"> {
   const { level, findings, members } = assessmentOfCase(clusterId, untilMs);
   const beganAt = Math.min(untilMs, ...findings.map(({ firstSeenAt }) => firstSeenAt));
@@ -365,7 +383,10 @@ function fakePast(clusterId: string, fromMs: number, untilMs: number): Gives<"pa
   };
 }
 
-/** A recorded log, as if the second member had written it until now, and the others all but its promotion; followed, each writes nothing more. */
+/**
+ * Generates logs from a recorded log file, with timestamps shifted to the present. The second member gets the full log;
+ * the others get it without the promotion lines. Follow-up requests return no new lines.
+ */
 function fakeLogs(clusterId: string, isFollowed: boolean): Gives<"logs:read"> {
   const takenAt = nowMs();
   const { members } = clusterOfCase(clusterId);

@@ -6,7 +6,7 @@ import { engines, hostEngine } from "../../main/engine/registry";
 import { casesOf, readCase } from "../record/case";
 import { assessCase } from "../record/judged";
 
-/** Every recorded case stands for a cluster, whose id is `<engine>/<case>`. */
+/** Lists one cluster ID for each recorded case, in the form `<engine>/<case>`. */
 export function allClusterIds(): readonly string[] {
   return engines.flatMap(({ id }) => casesOf(id).map((name) => `${id}/${name}`));
 }
@@ -21,7 +21,7 @@ export function nameOfCase(clusterId: string): string {
   return clusterId.slice(clusterId.indexOf("/") + 1);
 }
 
-/** The cases of the fleet that most pictures show are called as people call clusters. */
+/** Realistic cluster names for the cases that appear in most screenshots. */
 const names: Readonly<Record<string, string>> = {
   "postgresql/primary-killed": "orders",
   "patroni/replica-lagging": "payments",
@@ -59,12 +59,14 @@ export function clusterOfCase(clusterId: string): Cluster {
   };
 }
 
-/** Recordings of clusters hold nothing of their hosts, so each host that answered is shown with the figures of one recorded host. */
+/**
+ * Cluster recordings contain no host metrics, so every reachable host is shown with the metrics of one recorded host.
+ */
 const hostFigures = hostEngine.open((host) => assessCase(host, "healthy")).members[0]?.figures ?? [];
-/** How long what a recording shows has been so. */
+/** Simulated ages for the findings in the recordings. */
 const agesMs = [252_000, 2_280_000, 7_200_000, 41_000, 660_000];
 
-/** Fifty clusters are asked for at each drawing of the fleet. */
+/** Caches assessments, because each render of the fleet page requests about fifty clusters. */
 const assessed = new Map<string, Assessment>();
 
 function assessedCase(clusterId: string): Assessment {
@@ -74,7 +76,7 @@ function assessedCase(clusterId: string): Assessment {
   return known;
 }
 
-/** The case as the core would tell it at this moment. */
+/** Returns the assessment of a recorded case as the core would report it at the given time. */
 export function assessmentOfCase(clusterId: string, nowMs: number): Assessment {
   const engine = engineOfCase(clusterId);
   const cluster = clusterOfCase(clusterId);

@@ -16,7 +16,10 @@ const types: Readonly<Record<string, string>> = {
   ".woff2": "font/woff2",
 };
 
-/** Builds the view with its fake bridge and serves it on loopback; followed, it is built anew after each change of the source. */
+/**
+ * Builds the UI with its fake IPC bridge and serves it on loopback. If `isFollowed` is set, the UI is rebuilt whenever
+ * the source changes.
+ */
 export async function serveGallery(
   isFollowed: boolean,
 ): Promise<{ readonly address: string; readonly close: () => void }> {
@@ -52,20 +55,20 @@ async function answerFile(path: string, response: ServerResponse): Promise<void>
     response.setHeader("content-type", types[extname(path)] ?? "application/octet-stream");
     response.end(bytes);
   } catch {
-    // A browser asks for an icon that nobody has made.
+    // The file does not exist, as with the favicon that browsers request.
     response.statusCode = 404;
     response.end();
   }
 }
 
-/** `POST /recorded/<request>` with its argument and what the chooser wishes. */
+/** Handles `POST /recorded/<request>`. The body holds the request's argument and the gallery options. */
 function answerRecorded(name: string, asked: IncomingMessage, response: ServerResponse): void {
   const parts: Buffer[] = [];
   asked.on("data", (part: Buffer) => parts.push(part));
   asked.on("end", () => {
     const { taken, wish } = JSON.parse(Buffer.concat(parts).toString() || "{}") as { taken?: unknown; wish: Wish };
     void replyTo(decodeURIComponent(name), taken, wish).then((reply) =>
-      // Servers that a test started lie in directories that no administrator has.
+      // Replace the temporary directories of the recorded test servers with a realistic path.
       response.end(JSON.stringify(reply).replaceAll(/\/tmp\/keel-\w+/g, "/var/lib/postgresql")),
     );
   });

@@ -11,8 +11,8 @@ import {
 } from "../../main/probe/wire/cql-frames";
 
 /**
- * Sends statements to a node, one after the other, as an application would, and gives the rows of those that are a `SELECT JSON`; rejects with
- * what the node refuses.
+ * Runs CQL statements on a node in sequence, as an application would, and returns the rows of the `SELECT JSON`
+ * statements. Rejects with the node's error message if a statement fails.
  */
 export async function askCassandra(host: string, ...statements: readonly string[]): Promise<readonly string[]> {
   const socket = connect({ host, port: 9042 });
@@ -21,7 +21,7 @@ export async function askCassandra(host: string, ...statements: readonly string[
     socket.once("error", reject);
     socket.once("close", () => reject(new Error(`${host} closed the connection`)));
   });
-  // Told by whoever waits for an answer; after the last one nobody does.
+  // Connection errors are reported by the pending request. Ignore any that occur after the last request.
   lost.catch(() => undefined);
   socket.on(
     "data",

@@ -8,7 +8,10 @@ export interface IssuedFiles {
   readonly key: string;
 }
 
-/** An authority of its own in a directory, and certificates for loopback that it signs, for servers and clients alike. */
+/**
+ * Creates a certificate authority in `directory`. Returns a function that issues loopback certificates, usable by both
+ * servers and clients.
+ */
 export function makeAuthority(directory: string): (name: string, days?: number, subject?: string) => IssuedFiles {
   mkdirSync(directory, { recursive: true });
   const at = (file: string): string => join(directory, file);

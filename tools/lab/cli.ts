@@ -61,7 +61,7 @@ async function runCommand(host: string, command: string): Promise<void> {
   process.exitCode = ended.code;
 }
 
-/** The lab that has these hosts; without any, the one that runs. */
+/** Returns the running lab that contains these hosts, or the first running lab if no host is named. */
 function labOfHosts(hosts: readonly string[]): Lab {
   const named = hosts.filter((host) => host !== desktop);
   const [lab] = byHand().filter((one) => named.every((name) => one.hosts.some((host) => host.name === name)));
@@ -70,7 +70,10 @@ function labOfHosts(hosts: readonly string[]): Lab {
   return openLab(lab);
 }
 
-/** The labs that people started; those of running tests and of other checkouts are nobody else's business. */
+/**
+ * Lists the labs started with `npm run lab up` from this checkout. Labs that belong to running tests or other checkouts
+ * are excluded.
+ */
 function byHand(): readonly LabRecord[] {
   return runningLabs().filter((lab) => lab.stays && lab.checkout === thisCheckout);
 }

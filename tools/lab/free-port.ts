@@ -1,6 +1,6 @@
 import { createServer } from "node:net";
 
-/** A TCP port that was free on every given address a moment ago. */
+/** Finds a TCP port that is currently free on all the given addresses. The port is not reserved. */
 export async function freePort(addresses: readonly string[]): Promise<number> {
   for (let attempt = 0; attempt < 50; attempt += 1) {
     const port = await portFreeOn(addresses[0] ?? "127.0.0.1", 0);

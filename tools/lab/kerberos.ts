@@ -14,16 +14,19 @@ export function hasKerberos(): boolean {
 
 /** A real Kerberos realm on loopback. */
 export interface Kerberos {
-  /** What a client needs to use the realm; it holds the ticket of the account. */
+  /** Environment variables for a client, pointing to a credential cache with the account's ticket. */
   readonly client: Readonly<Record<string, string>>;
-  /** The same without a ticket. */
+  /** Environment variables for a client that has no ticket. */
   readonly clientWithoutTicket: Readonly<Record<string, string>>;
-  /** What a server on 127.0.0.1 needs to take tickets. */
+  /** Environment variables that let a server on 127.0.0.1 accept tickets. */
   readonly server: Readonly<Record<string, string>>;
   stop(): Promise<void>;
 }
 
-/** Starts a realm in which the account has a ticket and 127.0.0.1 is a host; nothing of the machine's own Kerberos is touched. */
+/**
+ * Starts a Kerberos realm with a ticket for the account and a host principal for 127.0.0.1. The machine's own Kerberos
+ * configuration is not changed.
+ */
 export async function startKerberos(directory: string, account: string): Promise<Kerberos> {
   mkdirSync(directory, { recursive: true });
   const at = (name: string): string => join(directory, name);
@@ -70,7 +73,7 @@ export async function startKerberos(directory: string, account: string): Promise
   run("kadmin.local", ["-q", "addprinc -randkey host/127.0.0.1"]);
   run("kadmin.local", ["-q", `ktadd -k ${at("keytab")} host/127.0.0.1`]);
   const kdc = spawn("krb5kdc", ["-n"], { env: own, stdio: ["ignore", "ignore", "pipe"] });
-  // krb5kdc: starting...
+  // Wait for the KDC to print "krb5kdc: starting...".
   await once(kdc.stderr, "data");
   run("kinit", [account], `${password}\n`);
   return {

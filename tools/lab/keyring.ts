@@ -3,22 +3,25 @@ import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
-/** A desktop session's bus with GNOME's keyring on it, unlocked, in a directory of its own. */
+/** A D-Bus session bus with an unlocked GNOME Keyring, stored in a separate directory. */
 export interface Keyring {
-  /** What a program must be started with to find it. */
+  /** The environment variables that a program needs to find the keyring. */
   readonly environment: Readonly<Record<string, string>>;
   stop(): Promise<void>;
 }
 
 const programs = ["/usr/bin/dbus-daemon", "/usr/bin/dbus-send", "/usr/bin/gnome-keyring-daemon"];
 
-/** Why there can be no keyring here, or null when there can. */
+/** Returns the reason why a keyring cannot run on this machine, or null if it can. */
 export function whyNoKeyring(): string | null {
   const missing = programs.filter((path) => !existsSync(path));
   return missing.length === 0 ? null : `this machine has no ${missing.join(", ")}`;
 }
 
-/** Starts both and waits until the keyring answers. Keyrings already in the directory are opened by the same password. */
+/**
+ * Starts the bus and the keyring daemon and waits until the keyring is available. Existing keyrings in the directory
+ * are unlocked with the same password.
+ */
 export async function startKeyring(directory: string): Promise<Keyring> {
   const runtime = join(directory, "run");
   mkdirSync(runtime, { recursive: true, mode: 0o700 });

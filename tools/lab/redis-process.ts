@@ -5,7 +5,7 @@ import type { IssuedFiles } from "./certificates";
 
 const program = ["/usr/bin/redis-server", "/usr/local/bin/redis-server"].find(existsSync) ?? null;
 
-/** Where this machine's redis-server is, or null. */
+/** Returns the path of this machine's redis-server, or null if it is not installed. */
 export function systemRedis(): string | null {
   return program;
 }
@@ -13,17 +13,17 @@ export function systemRedis(): string | null {
 export interface RedisProcess {
   readonly pid: number;
   readonly port: number;
-  /** What redis-cli prints, in its raw form. */
+  /** Runs redis-cli and returns its raw output. */
   cli(...words: readonly string[]): string;
   stop(): Promise<void>;
 }
 
-/** Starts a real redis-server on loopback, with these words after the program, and waits until it answers. */
+/** Starts a real redis-server on loopback with the given extra arguments, and waits until it responds. */
 export async function startRedis(
   directory: string,
   port: number,
   words: readonly string[] = [],
-  /** It takes TLS only, and clients that show a certificate of the same authority. */
+  /** If set, the server accepts only TLS connections with a client certificate from the same authority. */
   tls?: IssuedFiles,
 ): Promise<RedisProcess> {
   if (program === null) throw new Error("this machine has no redis-server");
@@ -48,7 +48,7 @@ export async function startRedis(
     try {
       if (/PONG|NOAUTH|NOPERM/.test(cli("PING"))) return { pid: child.pid ?? -1, port, cli, stop: () => end(child) };
     } catch (error) {
-      // redis-cli ends with 1 until the port is open.
+      // redis-cli exits with status 1 until the port is open.
       if ((error as { status?: number }).status !== 1) throw error;
     }
     await pause(50);

@@ -6,21 +6,21 @@ import { setTimeout as pause } from "node:timers/promises";
 import { findUnpacked, useUnpackedTools } from "../setup/unpacked-tools.mjs";
 
 export interface SshdOptions {
-  /** A directory of this server's own; made when missing. Keys, config and log go there. */
+  /** The directory for this server's keys, configuration and log. Created if missing. */
   readonly directory: string;
   readonly address: string;
   readonly port: number;
-  /** Public key lines that may log in. */
+  /** The public key lines that are authorized to log in. */
   readonly authorizedKeys: readonly string[];
-  /** Lines put before the standard ones, so that they win. */
+  /** Extra sshd_config lines. They are written before the defaults, so they take precedence. */
   readonly config?: readonly string[];
-  /** Start the server as this account instead of the own one; then it logs in nobody else. */
+  /** Runs the server as this account instead of the current user. Only this account can then log in. */
   readonly account?: { readonly uid: number; readonly gid: number };
-  /** Words put before the program, which then change to the account themselves (a node's own namespaces). */
+  /** A command prefix, used to enter a node's namespaces. The prefix is responsible for switching to the account. */
   readonly prefix?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
   readonly hostKeyTypes?: readonly ("ed25519" | "ecdsa" | "rsa")[];
-  /** Another path to the same program: PAM looks up its rules by the program's name. */
+  /** An alternative path to sshd, useful because PAM selects its rules by program name. */
   readonly program?: string;
 }
 
@@ -31,28 +31,28 @@ export interface Sshd {
   readonly directory: string;
   /** Public host key lines, `<type> <base64>`, without comment. */
   readonly hostKeys: readonly string[];
-  /** The last 64 KiB of what it logged. */
+  /** Returns the last 64 KiB of the server's log. */
   log(): string;
-  /** Ends the server and every session of it. */
+  /** Stops the server and all its sessions. */
   stop(): Promise<void>;
 }
 
-// ssh-keygen and ps may be unpacked too.
+// ssh-keygen and ps may also come from the locally unpacked Debian packages.
 useUnpackedTools();
 
 const sshdPath =
   ["/usr/sbin/sshd", "/usr/local/sbin/sshd", "/usr/bin/sshd"].find(existsSync) ?? findUnpacked("/usr/sbin/sshd");
 
-/** Where the system's OpenSSH server is, or null when this machine has none. */
+/** Returns the path of the system's OpenSSH server, or null if it is not installed. */
 export function systemSshd(): string | null {
   return sshdPath;
 }
 
-/** Starts a real OpenSSH server on loopback and waits until it answers. */
+/** Starts a real OpenSSH server on loopback and waits until it accepts connections. */
 export async function startSshd(options: SshdOptions): Promise<Sshd> {
   if (sshdPath === null) throw new Error("this machine has no OpenSSH sshd");
   mkdirSync(options.directory, { recursive: true, mode: 0o700 });
-  // The privilege separation directory is made by the service's unit on a machine that runs one; root's sshd refuses without it.
+  // As root, sshd refuses to start without its privilege separation directory, which the systemd unit normally creates.
   if (process.getuid?.() === 0) mkdirSync("/run/sshd", { recursive: true, mode: 0o755 });
   const hostKeys = (options.hostKeyTypes ?? ["ed25519"]).map((type) => makeHostKey(options.directory, type));
   const configPath = writeConfig(
@@ -66,7 +66,7 @@ export async function startSshd(options: SshdOptions): Promise<Sshd> {
   const [program, ...args] = [...prefix, options.program ?? sshdPath, "-D", "-e", "-f", configPath];
   const child = spawn(program, args, {
     stdio: ["ignore", "ignore", "pipe"],
-    // Out of the terminal's process group, so that Ctrl-C reaches the starter alone.
+    // Detach from the terminal's process group, so that Ctrl-C reaches only the parent process.
     detached: prefix.length > 0,
     ...(options.environment && { env: options.environment }),
     ...(options.account && prefix.length === 0 && { uid: options.account.uid, gid: options.account.gid }),
@@ -158,14 +158,16 @@ function accepts(address: string, port: number): Promise<boolean> {
 async function stop(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
-  // Sessions are children of the listener; they would outlive it.
+  // Collect the session processes first, because they are children of the listener and would outlive it.
   const sessions = childrenOf(child.pid ?? -1);
   child.kill("SIGTERM");
   await ended;
   for (const pid of sessions) endQuietly(pid);
 }
 
-/** All descendants of a process, read from /proc; none where the system has no /proc. */
+/**
+ * Returns the PIDs of all descendants of a process, read from /proc. Returns an empty list on systems without /proc.
+ */
 export function childrenOf(pid: number): number[] {
   const children = childrenText(pid).split(" ").filter(Boolean).map(Number);
   return children.flatMap((child) => [child, ...childrenOf(child)]);
@@ -175,7 +177,7 @@ function childrenText(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8");
   } catch (error) {
-    // The process may end at any moment, also between opening and reading.
+    // The process may exit at any time, even between opening and reading the file.
     const code = (error as NodeJS.ErrnoException).code;
     if (code === "ENOENT" || code === "ESRCH") return "";
     throw error;

@@ -21,41 +21,49 @@ export { whyNoLab } from "./why-no-lab";
 const bootDeadlineMs = 60_000;
 const bootsAtOnce = 4;
 const diskSize = "512M";
-/** A systemd host takes half a dozen; the kernel's default of 128 for all of root's processes ends at some twenty hosts. */
+/**
+ * Each systemd host uses about six inotify instances, so the kernel's default limit of 128 per user allows only about
+ * twenty hosts.
+ */
 const inotifyInstances = { path: "/proc/sys/fs/inotify/max_user_instances", needed: 8192 };
 
 export interface LabOptions {
-  /** Lets the lab live on after this process; it then ends with `npm run lab down`. */
+  /** Keeps the lab running after this process exits, until `npm run lab down`. */
   readonly stays?: boolean;
-  /** Of each cluster that can have another number than its own. */
+  /** The number of hosts in each scalable cluster. */
   readonly hostCount?: number | undefined;
-  /** Told what goes on; silent when left out. */
+  /** Receives progress messages. By default nothing is printed. */
   readonly say?: (line: string) => void;
 }
 
-/** Every way to break a lab, each with what mends it. */
+/** All faults that can be injected into a lab, with the operations that undo them. */
 export type Faults = ProcessFaults & NetworkFaults & HostFaults & AnswerFaults;
 
-/** A running lab: real hosts that are reached over SSH, and a back door for tests that break them. */
+/** A running lab: real hosts that are reachable over SSH, plus direct access for tests that inject faults. */
 export interface Lab {
   readonly record: LabRecord;
   readonly hosts: readonly HostRecord[];
-  /** Logs in as root. */
+  /** The path of an ssh_config that logs in as root. */
   readonly sshConfigPath: string;
-  /** Logs in as `admin`, who may use sudo without a password. */
+  /** The path of an ssh_config that logs in as `admin`, who has passwordless sudo. */
   readonly adminSshConfigPath: string;
-  /** The host of that name; an error lists the names there are. */
+  /** Returns the host with this name, or throws an error that lists the valid names. */
   host(name: string): HostRecord;
-  /** Runs a shell script as root on a host, without SSH, and gives its standard output; rejects when it fails. */
+  /**
+   * Runs a shell script as root on a host, without SSH, and returns its standard output. Rejects if the script fails.
+   */
   run(host: string, script: string): Promise<string>;
-  /** As `run`, and a failing script is an answer too. */
+  /** Like `run`, but returns the exit code and output instead of rejecting if the script fails. */
   attempt(host: string, script: string): Promise<Ended>;
   readonly faults: Faults;
-  /** Ends all hosts and returns when nothing of the lab is left. */
+  /** Stops all hosts and resolves when the lab has been completely removed. */
   stop(): Promise<void>;
 }
 
-/** Brings clusters up on hosts of their own in one network, healthy by their own tools. */
+/**
+ * Starts the named clusters, each on its own hosts in a shared network, and waits until their own tools report them
+ * healthy.
+ */
 export async function startLab(clusters: string | readonly string[], options: LabOptions = {}): Promise<Lab> {
   const recipes = [clusters].flat().map((name) => scaled(recipeOf(name), options.hostCount));
   const why = whyNoLab(...recipes.map((recipe) => recipe.name));
@@ -109,7 +117,7 @@ export async function startLab(clusters: string | readonly string[], options: La
   return lab;
 }
 
-/** The handle of a lab that runs already. */
+/** Returns a handle for a lab that is already running. */
 export function openLab(record: LabRecord): Lab {
   const host = (name: string): HostRecord => {
     const found = record.hosts.find((one) => one.name === name);
@@ -161,7 +169,7 @@ async function boot(
     ),
   );
   writeSshFiles(lab, key);
-  // A few at a time: booting is work for the processor, and a deadline should not pass while a host waits for its turn.
+  // Boot only a few hosts at a time, because booting is CPU-bound and a host could time out while waiting for CPU.
   const waiting = [...lab.hosts];
   const bootOneByOne = async (): Promise<void> => {
     for (let host = waiting.shift(); host !== undefined; host = waiting.shift()) {

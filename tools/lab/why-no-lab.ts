@@ -3,7 +3,7 @@ import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { recipeOf } from "./clusters/recipes";
 
-/** The programs that the lab runs on the machine itself, and the Debian packages they come in. */
+/** The programs that the lab needs on this machine, mapped to the Debian packages that provide them. */
 const programs: Readonly<Record<string, string>> = {
   bash: "bash",
   ip: "iproute2",
@@ -18,14 +18,16 @@ const programs: Readonly<Record<string, string>> = {
   unshare: "util-linux",
 };
 
-/** The programs that a layer's recipe may call, and how to get each. */
+/** The programs that a layer's build script may call, with installation instructions for each. */
 const layerPrograms: Readonly<Record<string, string>> = {
   mvn: "apt-get install maven",
   pip: "apt-get install python3-pip",
   micromamba: "install it and put it on PATH",
 };
 
-/** Null where the lab can run these clusters; otherwise the sentence that says why it cannot, and what would help. */
+/**
+ * Returns null if this machine can run the given clusters in the lab, or else a message with the reason and the fix.
+ */
 export function whyNoLab(...clusters: readonly string[]): string | null {
   if (process.platform !== "linux") return "the lab's hosts need Linux";
   if (process.getuid?.() !== 0) return "the lab's hosts need root: they have networks and mounts of their own";
@@ -50,7 +52,7 @@ function isThere(program: string): boolean {
       accessSync(join(directory, program), constants.X_OK);
       return true;
     } catch {
-      // Not in this directory.
+      // The program is not in this directory.
       return false;
     }
   });

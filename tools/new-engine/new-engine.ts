@@ -2,7 +2,10 @@ import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 import { writeEngine } from "./write-engine";
 
-/** `npm run new-engine NAME`: an engine that finds, judges and restarts a small HTTP service, with its lab and live tests. */
+/**
+ * `npm run new-engine NAME` scaffolds an engine that discovers, assesses and restarts a small HTTP service, along with
+ * its lab recipe and live tests.
+ */
 const [name = ""] = process.argv.slice(2);
 try {
   const written = writeEngine(resolve(import.meta.dirname, "../.."), name);

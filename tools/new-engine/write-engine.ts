@@ -3,7 +3,10 @@ import { dirname, join } from "node:path";
 
 const template = join(import.meta.dirname, "template");
 
-/** Writes the engine `name` into the checkout at `root` and enters it everywhere it must be known; gives the files it wrote. */
+/**
+ * Generates the engine `name` in the checkout at `root`, adds it to every registry, and returns the paths of the files
+ * written.
+ */
 export function writeEngine(root: string, name: string): readonly string[] {
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name) || name === "example")
     throw new Error(
@@ -13,7 +16,7 @@ export function writeEngine(root: string, name: string): readonly string[] {
   const [first = "", ...rest] = name.split("-");
   const variable = first + rest.map(capital).join("");
   const addresses = freeAddresses(root);
-  // A host's name is part of its cable's, which the kernel allows fifteen letters.
+  // The host name becomes part of a network interface name, which the kernel limits to 15 characters.
   const host = variable.toLowerCase().slice(0, 6);
   const own = (text: string): string =>
     text
@@ -70,7 +73,10 @@ function capital(word: string): string {
   return word.charAt(0).toUpperCase() + word.slice(1);
 }
 
-/** The last numbers of the hosts' addresses must differ over all clusters of the lab; each takes ten. */
+/**
+ * Returns the start of the next free block of ten host addresses. The last octet must be unique across all lab
+ * clusters.
+ */
 function freeAddresses(root: string): number {
   const folder = join(root, "tools/lab/clusters");
   const taken = readdirSync(folder).flatMap((file) =>

@@ -1,12 +1,15 @@
 import type { Reporter, TestCase, TestModule, Vitest } from "vitest/node";
 import { joinTitles } from "./tiers/scenario";
 
-/** Tests on real servers that may need their second attempt in one suite; more than these are a fault, of the product or of its tests. */
+/**
+ * The maximum number of tests on real servers that may pass only on retry in one suite. More than that indicates a bug
+ * in the product or its tests.
+ */
 const mostSecondAttempts = 6;
 
 /**
- * Prints `N passed, N failed, N skipped` alone on the last line; above it every test that was skipped, that failed, or that passed only
- * at its second attempt, by name and with what it said.
+ * Prints `N passed, N failed, N skipped` as the last line. Above it, lists each test that was skipped, failed or passed
+ * only on retry, with its error message.
  */
 export class ClosingLineReporter implements Reporter {
   private filter: RegExp | undefined;
@@ -30,7 +33,7 @@ export class ClosingLineReporter implements Reporter {
       }
       for (const test of module.children.allTests()) {
         const { state } = test.result();
-        // A test that `-t` left out was not asked for, so it does not count as skipped.
+        // Tests excluded by the `-t` filter do not count as skipped.
         if (state === "pending" || this.filter?.test(joinTitles(test)) === false) continue;
         counts[state] += 1;
         if (state === "skipped") console.log(`skipped: ${test.fullName}`);

@@ -22,7 +22,7 @@ export function formatInstallLine(names) {
   return `sudo apt-get install --no-install-recommends ${names.join(" ")}`;
 }
 
-/** Needs root. */
+/** Installs packages with apt-get. Requires root. */
 export function installPackages(names) {
   console.log(`Installing system packages: ${names.join(" ")}`);
   // RUNLEVEL=1 keeps a server that is installed for its program from being started as a service.
@@ -45,7 +45,10 @@ export function installPackages(names) {
   }
 }
 
-/** Whether `unpackPackages` finished in this directory, for these packages. The programs hold its path, so a moved directory does not count. */
+/**
+ * Returns whether `unpackPackages` has finished for these packages in this directory. The unpacked programs embed the
+ * path, so a moved directory does not count.
+ */
 export function isUnpacked(directory, names) {
   const stamp = join(directory, "unpacked.json");
   if (!existsSync(stamp)) return false;
@@ -87,7 +90,9 @@ export function listLibraryDirectories(directory) {
     .flatMap((path) => readdirSync(path).flatMap((name) => (name.includes("-linux-") ? [join(path, name)] : [])));
 }
 
-/** Runs apt with package lists of its own: a fresh machine has none, and only root can update the system's. */
+/**
+ * Runs apt with private package lists, because a fresh machine has none and only root can update the system's lists.
+ */
 function runApt(program, args, cwd = aptDirectory) {
   const options = [`Dir::State::Lists=${aptDirectory}/lists`, `Dir::Cache=${aptDirectory}`, "APT::Sandbox::User=root"];
   return execFileSync(program, [...options.flatMap((option) => ["-o", option]), ...args], {
@@ -99,6 +104,7 @@ function runApt(program, args, cwd = aptDirectory) {
   });
 }
 
+// Lists the packages that apt would newly install. Sample output:
 // Inst libpq5 (15.18-0+deb12u1 Debian:12.13/oldstable [amd64])
 // Inst libc6 [2.36-9] (2.36-9+deb12u13 Debian:12.13/oldstable [amd64])
 function listMissing(names) {
@@ -107,7 +113,10 @@ function listMissing(names) {
   return [...plan.matchAll(/^Inst (\S+) \(/gm)].map(([, name]) => name);
 }
 
-/** Evenkeel starts pg_ctl over SSH, where no LD_LIBRARY_PATH arrives, so each program gets the library path written into it. */
+/**
+ * Embeds the library path in each program, because Evenkeel starts pg_ctl over SSH, which does not pass
+ * LD_LIBRARY_PATH.
+ */
 function linkToUnpackedLibraries(directory) {
   const libraries = listLibraryDirectories(directory).join(":");
   const patchelf = join(directory, "usr/bin/patchelf");

@@ -1,9 +1,10 @@
 #!/usr/bin/env node
-// Opens the app from its sources: the window takes a change of the view at once, and the app starts anew when its core or shell changes.
+// Runs the app from source. UI changes are hot-reloaded, and the app restarts when the core or the Electron main
+// process changes.
 import { spawn } from "node:child_process";
 import { electronProgram } from "./electron-runtime.mjs";
 
-// First, because it can add to the environment.
+// Call this first, because it can modify the environment variables.
 const electron = electronProgram();
 const root = process.getuid?.() === 0;
 const child = spawn("npx", ["electron-vite", "dev", "--watch", ...process.argv.slice(2)], {

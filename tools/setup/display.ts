@@ -3,7 +3,7 @@ import { randomInt } from "node:crypto";
 import { dirname } from "node:path";
 import { findUnpacked } from "./unpacked-tools.mjs";
 
-/** Where there is no display, starts a virtual one; gives what ends it. */
+/** Starts a virtual display if there is no display, and returns a function that stops it. */
 export async function provideDisplay(): Promise<(() => void) | undefined> {
   if (process.platform !== "linux" || process.env.DISPLAY !== undefined) return undefined;
   const xvfb = findUnpacked("/usr/bin/Xvfb");
@@ -30,5 +30,5 @@ export async function provideDisplay(): Promise<(() => void) | undefined> {
   };
 }
 
-// Playwright takes the default export of its global set-up and no other.
+// Playwright requires its global setup to be the default export.
 export { provideDisplay as default };

@@ -1,10 +1,11 @@
-// Makes main/probe/wire/kafka/messages.json from the message definitions that every kafka-clients jar carries (Apache-2.0).
-//   unzip -qoj kafka-clients-VERSION.jar "common/message/*.json" -d DIR && node tools/setup/kafka-messages.mjs DIR > main/probe/wire/kafka/messages.json
+// Generates main/probe/wire/kafka/messages.json from the message definitions in the kafka-clients jar (Apache-2.0).
+// unzip -qoj kafka-clients-VERSION.jar "common/message/*.json" -d DIR && node test/setup/kafka-messages.mjs DIR >
+// main/probe/wire/kafka/messages.json
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 const wanted = [
-  // Reads of a console.
+  // Read-only requests used for monitoring.
   "ApiVersions",
   "Metadata",
   "DescribeCluster",
@@ -22,16 +23,16 @@ const wanted = [
   "ListTransactions",
   "DescribeTransactions",
   "DescribeProducers",
-  // Logging in.
+  // Requests used for authentication.
   "SaslHandshake",
   "SaslAuthenticate",
-  // Recovery.
+  // Requests used by recoveries.
   "ElectLeaders",
   "AlterPartitionReassignments",
   "IncrementalAlterConfigs",
   "WriteTxnMarkers",
   "UnregisterBroker",
-  // What a test needs to make states.
+  // Requests that tests use to set up cluster states.
   "CreateTopics",
   "InitProducerId",
   "AddPartitionsToTxn",
@@ -59,7 +60,7 @@ function fieldsOf(fields, common) {
     const inner = field.fields ?? common.get(element);
     return {
       name: camel(field.name),
-      // A struct's own name is of no use: its fields stand below it.
+      // Struct names are dropped, because their fields are inlined.
       type: inner === undefined ? field.type : field.type.startsWith("[]") ? "[]struct" : "struct",
       versions: range(field.versions) ?? range(field.taggedVersions),
       nullable: range(field.nullableVersions),

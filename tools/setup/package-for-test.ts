@@ -10,7 +10,7 @@ interface Configuration {
   readonly [key: string]: unknown;
 }
 
-/** electron-builder's names of the fuses. */
+/** Maps electron-builder's fuse names to Electron's fuse options. */
 const fuses: Readonly<Record<string, FuseV1Options>> = {
   runAsNode: FuseV1Options.RunAsNode,
   enableCookieEncryption: FuseV1Options.EnableCookieEncryption,
@@ -22,10 +22,13 @@ const fuses: Readonly<Record<string, FuseV1Options>> = {
   grantFileProtocolExtraPrivileges: FuseV1Options.GrantFileProtocolExtraPrivileges,
 };
 
-/** A fuse that is on, in the program's own bytes: the character 1. */
+/** An enabled fuse is stored in the binary as the character "1". */
 const enabled = 0x31;
 
-/** The fuses of a program by electron-builder's names; one that this Electron does not have yet is left out. */
+/**
+ * Reads the fuses of an Electron binary, keyed by electron-builder's names. Fuses that this Electron version lacks are
+ * omitted.
+ */
 export async function fusesOf(program: string): Promise<Readonly<Record<string, boolean>>> {
   const wire = await getCurrentFuseWire(program);
   return Object.fromEntries(
@@ -36,14 +39,14 @@ export async function fusesOf(program: string): Promise<Readonly<Record<string, 
   );
 }
 
-/** The project's electron-builder.yml. */
+/** Reads the project's electron-builder.yml. */
 export function declaredConfiguration(): Configuration {
   return parse(readFileSync("electron-builder.yml", "utf8")) as Configuration;
 }
 
 /**
- * Packages the built app as electron-builder.yml says, but into a directory of the test's own and around the Electron that runs here,
- * and gives the path of the .deb.
+ * Packages the built app according to electron-builder.yml, but into a test directory and with the locally available
+ * Electron. Returns the path of the .deb file.
  */
 export async function packageForTest(directory: string): Promise<string> {
   const program = electronProgram();

@@ -1,6 +1,6 @@
 import type { Reporter, TestCase, TestResult } from "@playwright/test/reporter";
 
-/** Prints `N passed, N failed, N skipped` alone on the last line; above it every test that was skipped or failed, by name. */
+/** Prints `N passed, N failed, N skipped` as the last line. Above it, lists each skipped or failed test by name. */
 class ClosingLine implements Reporter {
   private readonly counts = { passed: 0, failed: 0, skipped: 0 };
   private readonly failed: string[] = [];
@@ -25,5 +25,5 @@ class ClosingLine implements Reporter {
   }
 }
 
-// Playwright takes a reporter file's default export and no other.
+// Playwright requires a reporter to be the file's default export.
 export { ClosingLine as default };

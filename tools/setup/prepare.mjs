@@ -1,13 +1,13 @@
 #!/usr/bin/env node
-// Installs the npm packages and the named groups of Debian packages, if they are missing. Needs only Node.
-//   prepare.mjs [GROUP...]
+// Installs the npm packages and the named groups of Debian packages if they are missing. Needs only Node. Usage:
+// `prepare.mjs [GROUP...]`.
 import { execFileSync } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { formatInstallLine, installPackages, isDebian, isInstalled } from "./debian.mjs";
 import { unpackTools } from "./unpacked-tools.mjs";
 
-/** Debian packages by what they are for. */
+/** Debian packages, grouped by purpose. */
 const packages = {
   app: [
     "libgtk-3-0",
@@ -26,16 +26,16 @@ const packages = {
     "fonts-dejavu-core",
     "fonts-noto-cjk",
   ],
-  // The demo has an SSH server of its own for a machine without sshd.
+  // openssh-server is not required, because the demo has a built-in SSH server for machines without sshd.
   ssh: ["openssh-client", "procps", "util-linux"],
   tests: ["openssh-server", "openssh-client", "putty-tools", "libpam-oath", "procps", "util-linux"],
-  // Only CI installs these. Elsewhere a test that lacks one is skipped and says why.
+  // Only CI installs these packages. Elsewhere, a test that needs a missing one is skipped with the reason.
   ci: [
     ...["postgresql", "ansible-core", "sudo", "zsh", "mksh", "fish", "tcsh", "busybox", "gnome-keyring", "dbus"],
     ...["redis-server", "krb5-kdc", "krb5-admin-server", "krb5-user"],
   ],
-  // The hosts have their own packages, in a root file system that the lab builds; these are what builds and runs it.
-  // What Debian has no package for (Kafka, for one) comes from Maven Central.
+  // Packages needed to build and run the lab. The lab hosts get their own packages in a root file system that the lab
+  // builds. Software that Debian does not package, such as Kafka, comes from Maven Central.
   layers: [...(hasProgram("mvn") ? [] : ["maven"]), ...(hasProgram("pip") ? [] : ["python3-pip"])],
   lab: ["openssh-client", "mmdebstrap", "lxcfs", "nftables", "iproute2", "e2fsprogs", "mount", "util-linux"],
 };
@@ -60,7 +60,8 @@ function installSystemPackages(wanted) {
   const missing = wanted.filter((name) => !isInstalled(name));
   if (missing.length === 0) return;
   if (process.getuid?.() === 0) return installPackages(missing);
-  // The window and sshd also run from unpacked packages. Both groups are unpacked together, so that one directory serves every command.
+  // Electron and sshd can also run from unpacked packages. Both groups are unpacked together, so that one directory
+  // serves every command.
   const unpackable = [...packages.app, ...packages.tests].filter((name) => !isInstalled(name));
   const isUnpacked = missing.some((name) => unpackable.includes(name)) && tryToUnpack(unpackable);
   const left = missing.filter((name) => !isUnpacked || !unpackable.includes(name));

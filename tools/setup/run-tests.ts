@@ -21,7 +21,7 @@ interface Options {
 }
 
 const isCi = process.env.CI === "true";
-/** `npm test` leaves its outcome here, so that CI's closing line can include it. */
+/** `npm test` saves its outcome in this file, so that CI's summary line can include it. */
 const npmTestOutcome = "artifacts/npm-test.json";
 process.env.VITE_CONFIG_NATIVE_IGNORE_WARNING = "true";
 // Loading Vitest sets NODE_ENV and other variables in this process, and the build must not inherit them.
@@ -116,7 +116,7 @@ function checkPage(labTitles: readonly string[], hasUnitTests: boolean): Outcome
   try {
     return evaluateCheck(checkEnginesPage(labTitles, hasUnitTests));
   } catch (error) {
-    // A malformed test title must not cost the summary of the whole run.
+    // A malformed test title must not prevent the run's summary from being printed.
     return evaluateCheck([String(error)]);
   }
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Opens the built app. Its hosts to pick from are those of EVENKEEL_SSH_CONFIG when that is set, else those of the labs that
-// `npm run lab up` started from this checkout, else those of the person's own ~/.ssh/config.
+// Starts the built app. The host list comes from EVENKEEL_SSH_CONFIG if set, otherwise from the labs that `npm run lab
+// up` started in this checkout, and otherwise from the user's ~/.ssh/config.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -8,7 +8,7 @@ import { electronProgram } from "./electron-runtime.mjs";
 
 const directoryOfLabs = "/run/evenkeel-lab";
 
-// First, because it can add to the environment.
+// Call this first, because it can modify the environment variables.
 const electron = electronProgram();
 const environment = { ...process.env };
 const labs = environment.EVENKEEL_SSH_CONFIG === undefined ? labsOfThisCheckout() : [];
@@ -20,7 +20,7 @@ if (labs.length > 0) {
   );
 }
 
-// Chromium's sandbox refuses root; this is for development, an installed app is never started so.
+// Chromium's sandbox does not run as root. It is disabled only in development, never in an installed app.
 const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
 const child = spawn(electron, [".", ...root, ...process.argv.slice(2)], {
   stdio: "inherit",
@@ -39,7 +39,10 @@ function labsOfThisCheckout() {
   });
 }
 
-/** One ssh_config out of those of several labs, whose hosts have different names. */
+/**
+ * Merges the ssh_config files of several labs and returns the path of the result. The labs' host names must be
+ * distinct.
+ */
 function joinedConfig(labs) {
   const paths = labs.map((lab) => join(lab.directory, "ssh_config"));
   if (paths.length === 1) return paths[0];

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-/** Paths from the repository root, with forward slashes. */
+/** Returns the matching test files as paths relative to the repository root, with forward slashes. */
 export function findTestFiles(pattern: RegExp): readonly string[] {
   return readdirSync("test", { withFileTypes: true })
     .filter(({ name }) => name !== "recordings")
@@ -18,7 +18,10 @@ export function findTestFiles(pattern: RegExp): readonly string[] {
     .sort();
 }
 
-/** The source of a test file and of the test helpers that it imports. The lab's own code is left out: it mentions every cluster. */
+/**
+ * Returns the source of a test file and of the test helpers that it imports. The lab's own code is excluded, because it
+ * mentions every cluster.
+ */
 export function readWithHelpers(file: string, seen = new Set<string>()): string {
   if (seen.has(file)) return "";
   seen.add(file);
@@ -45,7 +48,7 @@ export function findLabSpecs(): readonly string[] {
   return findTestFiles(/^test\/app\/.*\.spec\.ts$/).filter(startsLab);
 }
 
-/** Unit test files that replace modules, and so cannot share them with other files. */
+/** Lists the unit test files that mock modules and therefore cannot share a module cache with other files. */
 export function findMockingFiles(): readonly string[] {
   return findTestFiles(/^test\/unit\/.*\.test\.tsx?$/).filter((file) =>
     /\bvi\.(mock|doMock|resetModules)\(/.test(readFileSync(file, "utf8")),

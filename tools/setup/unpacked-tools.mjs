@@ -1,4 +1,4 @@
-// Electron's libraries, Xvfb and OpenSSH for an account that may not install them.
+// Provides Electron's libraries, Xvfb and OpenSSH from unpacked packages, for users who cannot install them.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
 import { isUnpacked, listLibraryDirectories, unpackPackages } from "./debian.mjs";

@@ -8,7 +8,7 @@ import { systemSshd } from "../lab/sshd";
 import { whyNoLab } from "../lab/why-no-lab";
 import { electronProgram } from "./electron-runtime.mjs";
 
-/** A kind of tests that this machine cannot run, and why. */
+/** A category of tests that this machine cannot run, with the reason. */
 export interface SkippedTests {
   readonly what: string;
   readonly why: string;
@@ -16,7 +16,7 @@ export interface SkippedTests {
 
 type Requirement = readonly [tests: string, whyNot: string | null];
 
-/** Printed before a run. In CI these tests fail instead. */
+/** Lists the tests that this machine will skip, for printing before a run. In CI these tests fail instead. */
 export function whatIsSkipped(isLabOnly: boolean): readonly SkippedTests[] {
   const isRoot = process.getuid?.() === 0;
   const whyNoHosts = whyNoLab();
@@ -36,7 +36,7 @@ export function whatIsSkipped(isLabOnly: boolean): readonly SkippedTests[] {
   return [...lab, ...(isLabOnly ? [] : others)].flatMap(([what, why]) => (why === null ? [] : [{ what, why }]));
 }
 
-/** Null if the app can open a window here, on a real or a virtual display. */
+/** Returns null if the app can open a window on a real or virtual display, or else the reason why it cannot. */
 export function whyNoWindow(): string | null {
   if (process.platform !== "linux") return null;
   const electron = electronProgram();

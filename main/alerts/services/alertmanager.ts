@@ -1,10 +1,11 @@
-// Prometheus Alertmanager's API v2. Labels identify an alert, so everything that can change is an annotation.
+// Client for Prometheus Alertmanager's API v2. Labels identify an alert, so all values that can change are sent as
+// annotations.
 import type { AlertEvent } from "../state";
 import { postJson } from "./http";
 import type { Message, Service } from "./service";
 
 const path = "/api/v2/alerts";
-/** Alertmanager resolves an alert that is not repeated by then. */
+/** Alertmanager resolves an alert that is not sent again within this time. */
 const lifetimeMs = 10 * 60_000;
 
 function describeEvent(event: AlertEvent, { channel, nowMs }: Message): object {
@@ -29,7 +30,7 @@ function describeEvent(event: AlertEvent, { channel, nowMs }: Message): object {
   return {
     labels: Object.fromEntries(Object.entries(labels).filter(([, value]) => Boolean(value))),
     annotations: { summary: title, ...(remedy !== "" && { description: remedy }) },
-    // Alertmanager refuses an alert that ends before it starts, as it could after the clock was set back.
+    // Alertmanager rejects an alert that ends before it starts, which could happen after the clock was set back.
     startsAt: new Date(Math.min(event.startedAt, event.at, nowMs)).toISOString(),
     endsAt: new Date(hasEnded ? event.at : nowMs + livesMs).toISOString(),
   };

@@ -1,4 +1,4 @@
-// Group robots of Slack, DingTalk, WeCom and Feishu. The last three report errors inside HTTP 200.
+// Chat bots for Slack, DingTalk, WeCom and Feishu. The last three report errors in the body of an HTTP 200 response.
 import { createHmac } from "node:crypto";
 import { z } from "zod";
 import { sentence } from "../../../contract/i18n/message";
@@ -28,7 +28,10 @@ function defineRobot(robot: Robot): Service {
   };
 }
 
-/** These services have no escape for their mention tags (`<@id>`, `<at>`), so the characters are replaced by their full-width forms. */
+/**
+ * Replaces the characters of mention tags (`<@id>`, `<at>`) with their full-width forms, because these services have no
+ * way to escape them.
+ */
 function disarmMentions(text: string): string {
   return text.replaceAll("<", "＜").replaceAll(">", "＞").replaceAll("@", "＠");
 }
@@ -36,7 +39,10 @@ function disarmMentions(text: string): string {
 const unreadable: Delivery = { outcome: "failed", reason: sentence("alerts/reply-unreadable") };
 const replySchema = z.object({ errcode: z.number().optional(), code: z.number().optional() });
 
-/** `rejecting`: codes that refuse this very message. `throttling`: codes that ask for a pause of that many milliseconds. */
+/**
+ * Creates a check for the error code in a response body. `rejecting` lists the codes that reject a message permanently.
+ * `throttling` maps rate-limit codes to a retry delay in milliseconds.
+ */
 function checkCode(rejecting: readonly number[], throttling: Readonly<Record<number, number>>): Robot["checkBody"] {
   return (body) => {
     let json: unknown;
@@ -63,7 +69,7 @@ export const slack = defineRobot({
   checkBody: (body) => (body.trim() === "ok" ? delivered : unreadable),
 });
 
-/** DingTalk blocks a robot for ten minutes once it exceeds 20 messages a minute. */
+/** DingTalk blocks a bot for ten minutes once it exceeds 20 messages a minute. */
 export const dingtalk = defineRobot({
   minIntervalMs: 3_500,
   maxTextBytes: 18_000,
@@ -90,7 +96,10 @@ export const wecom = defineRobot({
   checkBody: checkCode([40058], { 45009: 60_000 }),
 });
 
-/** Feishu counts in seconds, and uses as the HMAC key what DingTalk uses as the message. */
+/**
+ * Feishu's signature differs from DingTalk's: the timestamp is in seconds, and the timestamp and secret form the HMAC
+ * key instead of the signed data.
+ */
 export const feishu = defineRobot({
   minIntervalMs: 1_000,
   maxTextBytes: 9_000,

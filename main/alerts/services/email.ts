@@ -14,13 +14,14 @@ async function sendMail({ channel, secrets, events: all, wording }: Message): Pr
   const isSecure = url.protocol === "smtps:";
   const isLocal = ["localhost", "127.0.0.1", "::1"].includes(host);
   const hasLogin = url.username !== "";
-  // Loaded on first use: most installations never send mail.
+  // Nodemailer is loaded on first use, because most installations never send mail.
   const { createTransport } = await import("nodemailer");
   const options = {
     host,
     port: Number(url.port) || (isSecure ? 465 : 25),
     secure: isSecure,
-    // A password never crosses the network unencrypted. A local relay's certificate is rarely valid for "localhost".
+    // Require TLS so that a password never crosses the network unencrypted. A local relay is exempt, because its
+    // certificate is rarely valid for "localhost".
     requireTLS: hasLogin && !isLocal,
     ignoreTLS: isLocal && secrets.proxy === "",
     ...(hasLogin && { auth: { user: decodeURIComponent(url.username), pass: decodeURIComponent(url.password) } }),
@@ -41,7 +42,7 @@ async function sendMail({ channel, secrets, events: all, wording }: Message): Pr
     subject: truncateBytes(formatHeadline(worst, wording), 200) + more,
     text: `${paragraphs.join("\n\n")}\n`,
   });
-  // The other recipients have the message, so it is not sent again.
+  // If only some recipients were rejected, the message is not sent again, because the others already have it.
   if (rejected.length === 0) return delivered;
   return { outcome: "delivered", warning: sentence("alerts/recipients-rejected", { count: rejected.length }) };
 }
@@ -55,7 +56,8 @@ export const email: Service = {
       const status = error instanceof Error && "responseCode" in error ? Number(error.responseCode) : 0;
       if (!status) return { outcome: "failed", reason: sentence("alerts/connection-failed", { code }) };
       const reason = sentence("alerts/smtp-status", { status: String(status), code });
-      // A login or TLS setting can be corrected; a 5xx to the message itself is final.
+      // Login and TLS errors are retried, because the settings can be corrected. A 5xx response to the envelope or the
+      // message is permanent.
       return { outcome: status >= 500 && ["EENVELOPE", "EMESSAGE"].includes(code) ? "rejected" : "failed", reason };
     }),
 };

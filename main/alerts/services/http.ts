@@ -21,7 +21,10 @@ interface Reply {
 const timeoutMs = 15_000;
 const maxReplyBytes = 64 << 10;
 
-/** Posts once and follows no redirect. `checkBody` judges a 2xx reply, for services that report errors inside one. */
+/**
+ * Sends one POST request, without retries or redirects. `checkBody` inspects a 2xx response, for services that report
+ * errors in the body.
+ */
 export async function postJson(
   post: JsonPost,
   checkBody: (body: string) => Delivery = () => delivered,
@@ -37,12 +40,13 @@ export async function postJson(
   const reason = sentence(status >= 500 || status === 429 ? "alerts/http-unavailable" : "alerts/http-status", {
     status: String(status),
   });
-  // A wrong URL or token (401, 403, 404) can be corrected, and the queued alerts are then still wanted.
+  // Only these statuses are permanent. A wrong URL or token (401, 403, 404) can be corrected, and the queued alerts
+  // should then still be delivered.
   if ([400, 410, 413, 422].includes(status)) return { outcome: "rejected", reason };
   return { outcome: "failed", reason, retryAfterMs: /^\d+$/.test(retryAfter ?? "") ? Number(retryAfter) * 1_000 : 0 };
 }
 
-/** An error's message may quote the URL, so only its code is shown. */
+/** Returns only the error's code, because its message may contain the secret URL. */
 export function readErrorCode(error: unknown): string {
   if (!(error instanceof Error)) return "unknown";
   if (error.name === "AbortError") return "ETIMEDOUT";
@@ -58,7 +62,8 @@ function send({ url: text, proxy, body, headers }: JsonPost): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const url = new URL(text);
     const signal = AbortSignal.timeout(timeoutMs);
-    // A request that still waits for its proxy has no socket, and would not report the abort.
+    // Reject explicitly, because a request that is still waiting for its proxy has no socket and would not report the
+    // abort.
     signal.addEventListener("abort", () => reject(new DOMException("timeout", "AbortError")));
     const options = {
       method: "POST",

@@ -1,4 +1,5 @@
-// PagerDuty's Events API v2. The alerts of one cluster and level share one incident, so a burst pages once.
+// Client for PagerDuty's Events API v2. Alerts with the same cluster and level share one incident, so a burst of alerts
+// pages only once.
 import type { AlertEvent } from "../state";
 import { formatHeadline, truncateBytes } from "../text";
 import { postJson } from "./http";

@@ -4,11 +4,11 @@ import type { AlertEvent } from "../state";
 import type { Wording } from "../text";
 
 export type Delivery =
-  /** `warning`: some recipients did not get it. */
+  /** `warning` is set if some recipients did not receive the message. */
   | { readonly outcome: "delivered"; readonly warning?: Sentence }
-  /** The same message may succeed later. */
+  /** A temporary failure: the same message may succeed later. */
   | { readonly outcome: "failed"; readonly reason: Sentence; readonly retryAfterMs?: number }
-  /** The service will never take this message. */
+  /** A permanent failure: the service will never accept this message. */
   | { readonly outcome: "rejected"; readonly reason: Sentence };
 
 export const delivered: Delivery = { outcome: "delivered" };
@@ -18,20 +18,20 @@ export interface Message {
   /** Empty for a secret that is not set. */
   readonly secrets: Readonly<Record<SecretField, string>>;
   readonly events: readonly AlertEvent[];
-  /** The alerts that still fire on this channel. */
+  /** The alerts that are still firing on this channel. */
   readonly active: readonly Pick<AlertEvent, "clusterId" | "level">[];
   readonly wording: Wording;
   readonly nowMs: number;
 }
 
-/** One kind of receiver. */
+/** Delivers alerts to one kind of receiver, such as Slack or e-mail. */
 export interface Service {
-  /** Keeps a channel within the service's rate limit. */
+  /** The minimum time between messages, which keeps a channel within the service's rate limit. */
   readonly minIntervalMs: number;
-  /** Set if the service forgets an alert that is not sent again. */
+  /** How often to resend firing alerts. Set only for services that expire an alert unless it is repeated. */
   readonly repeatEveryMs?: number;
-  /** Returns how many of the queued events, from the first on, go into one message. */
+  /** Returns how many events from the front of the queue go into one message. */
   countBatch(events: readonly AlertEvent[]): number;
-  /** Never rejects. No reason contains a secret. */
+  /** Sends one message. The promise never rejects, and failure reasons never contain a secret. */
   send(message: Message): Promise<Delivery>;
 }

@@ -5,38 +5,48 @@ import type { Preferences } from "../../../contract/model/preferences";
 import { say, wordsOf } from "../../../contract/i18n/format-message";
 import { sentence, type Catalogue } from "../../../contract/i18n/message";
 
-/** `feared`: it may be critical, which cannot be told from here. */
+/** `feared` means that the cluster may be in a critical state, but Evenkeel cannot confirm it from this computer. */
 type Trouble = "critical" | "feared";
 
 export interface Alarm {
   readonly kind: Trouble | `${Trouble}-over`;
   readonly assessment: Assessment;
-  /** The critical findings that no earlier notification of this incident named. */
+  /** The codes of the critical findings that no earlier notification for this incident included. */
   readonly newCodes: readonly string[];
 }
 
-/** So many readings in a row must show that it is over: a cluster that is half back goes to and fro. */
+/** The number of consecutive improved polls needed to clear an alarm, because a partly recovered cluster flaps. */
 const looksForOver = 2;
-/** An election, or a host that is slow to answer, is over sooner. */
+/**
+ * How long an unconfirmed critical finding must last to raise an alarm. An election or a slow host recovers sooner than
+ * this.
+ */
 const fearedAfterMs = 30_000;
-/** What shows again after so long is a new trouble, also where a doubt kept the end of the last one from being told. */
+/**
+ * A problem that returns after this long is a new incident, even if an unconfirmed finding prevented the previous alarm
+ * from clearing.
+ */
 const newAfterMs = 60_000;
 
 interface Given {
   readonly trouble: Trouble;
-  /** The findings that showed it last, and how many hosts answered then. */
+  /**
+   * The codes of the findings that last showed the problem. `reached` is the number of hosts that were reachable at
+   * that time.
+   */
   readonly codes: readonly string[];
   readonly reached: number;
   /** Every critical finding that this incident has already raised a notification for. */
   readonly notifiedCodes: readonly string[];
-  /** The first reading without a sign of it; null while there is one. */
+  /** The time of the first poll that no longer showed the problem, or null while the problem is present. */
   readonly goneAt: number | null;
   readonly betterLooks: number;
 }
 
 /**
- * Gives what a person is to be called for: a cluster that turned critical or may be so, and that this is over. A doubt alone calls nobody, and
- * ends nothing. What began while it was to be quiet, or lasts when a mute ends, is told then if it is still so.
+ * Creates a function that returns the alarm to raise for an assessment: the cluster became critical, may be critical,
+ * or has recovered. An ordinary unconfirmed finding neither raises nor clears an alarm. An alarm suppressed by quiet
+ * hours or a mute is raised afterwards if the problem is still present.
  */
 export function createAlarms(
   isQuiet: () => boolean,
@@ -46,7 +56,7 @@ export function createAlarms(
   return (assessment) => {
     const { clusterId, staleAfterMs, findings } = assessment;
     if (staleAfterMs <= 0 || findings.some(isSeenOnce)) return null;
-    // When a mute ends the person is called anew: they asked to be reminded.
+    // Reset the alarm state, so that the user is notified again when the mute expires.
     if (isMuted(clusterId)) {
       given.delete(clusterId);
       return null;
@@ -58,7 +68,7 @@ export function createAlarms(
   };
 }
 
-/** Pure. What one more reading makes of the last alarm, and what is to be told of it. */
+/** Computes the next alarm state from a new assessment, and the notification to send, if any. */
 function after(
   last: Given | null,
   assessment: Assessment,
@@ -81,7 +91,7 @@ function after(
   if (trouble !== null) return { next: { ...last, ...seen }, kind: null };
   const isDoubted = findings.some((one) => one === feared || (one.mayBeCritical && last.codes.includes(one.code)));
   if (isDoubted) return { next: { ...last, betterLooks: 0 }, kind: null };
-  // What a host showed is not over because that host is out of reach.
+  // A problem does not count as resolved just because the host that reported it became unreachable.
   const isBetter = level !== "unknown" && reached >= last.reached;
   const betterLooks = isBetter ? last.betterLooks + 1 : 0;
   if (betterLooks >= looksForOver) return { next: null, kind: `${last.trouble}-over` };
@@ -94,7 +104,10 @@ function troubleOf({ level, findings, takenAt }: Assessment): Trouble | null {
   return feared !== undefined && takenAt - feared.firstSeenAt >= fearedAfterMs ? "feared" : null;
 }
 
-/** Pure. `minuteOfDay` is by the desktop's own clock; quiet hours may span midnight. */
+/**
+ * Returns true if notifications are off or quiet hours apply. `minuteOfDay` is in local time, and quiet hours may span
+ * midnight.
+ */
 export function isQuietNow({ notifies, quietHours }: Preferences, minuteOfDay: number): boolean {
   if (notifies === false) return true;
   if (quietHours === undefined) return false;
@@ -104,7 +117,7 @@ export function isQuietNow({ notifies, quietHours }: Preferences, minuteOfDay: n
     : minuteOfDay >= fromMinute || minuteOfDay < untilMinute;
 }
 
-/** Pure. */
+/** Builds the translated title and body of an alarm notification. */
 export function alarmWords(
   { kind, assessment, newCodes }: Alarm,
   catalogue: Catalogue,

@@ -1,4 +1,5 @@
-// Connects the alert dispatcher to the data directory, the key storage and the requests of the window and the CLI.
+// Dependencies that connect the alert dispatcher to the data directory, the key storage, and requests from the window
+// and the CLI.
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { join } from "node:path";
@@ -140,7 +141,7 @@ export function startAlerting(deps: AlertingDeps): Alerting {
       const cluster = inventory.read().find(({ clusterId }) => clusterId === assessment.clusterId);
       if (cluster === undefined) return;
       const now = new Date(clock.nowMs());
-      // The switch for desktop notifications does not apply to channels.
+      // The setting that turns off desktop notifications does not apply to alert channels.
       const isQuiet = isQuietNow({ ...preferences.read(), notifies: true }, now.getHours() * 60 + now.getMinutes());
       const isMuted = muteAt(deps.mutes.read(), cluster.clusterId, now.getTime()) !== null;
       dispatcher.notePoll({ cluster, assessment, isQuiet, isMuted });
@@ -160,7 +161,7 @@ export function startAlerting(deps: AlertingDeps): Alerting {
 
 let lastFault = "";
 
-/** Writes each fault once, since the dispatcher would meet it again every second. */
+/** Logs an error unless it repeats the previous one, because the dispatcher would hit the same error every second. */
 function reportFault(error: unknown): void {
   const fault = `alerts: ${redact(String(error))}`;
   if (fault !== lastFault) console.error(fault);

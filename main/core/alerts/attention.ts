@@ -4,7 +4,10 @@ import { levelNow, levelOf } from "../../../contract/logic/level";
 import { say } from "../../../contract/i18n/format-message";
 import { sentence, type Catalogue, type Code, type Fact, type Language } from "../../../contract/i18n/message";
 
-/** Pure. How many clusters need a person now, in words for where there is no window; while one is down those alone are counted. */
+/**
+ * Builds the count of clusters that need attention, with translated labels for display outside the window. If any
+ * cluster is critical, only the critical clusters are counted.
+ */
 export function attentionOf(
   fleet: readonly ClusterSummary[],
   nowMs: number,

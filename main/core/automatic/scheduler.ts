@@ -14,48 +14,60 @@ export interface ByItselfParts {
   readonly clock: Clock;
   readonly runner: Pick<Runner, "plan" | "approveByItself" | "whyNotByItself" | "runs" | "stop">;
   readonly log: AuditLog<AutomaticRecord>;
-  /** Null for a cluster that is no longer kept. */
+  /** Returns null if the cluster has been removed from the inventory. */
   readonly clusterOf: (clusterId: string) => Cluster | null;
   readonly fleet: () => readonly ClusterSummary[];
-  /** While true nothing starts by itself, whatever was allowed. */
+  /** While this returns true, no automatic recovery starts, regardless of the cluster's settings. */
   readonly isOff: () => boolean;
-  /** Somebody works on one of its hosts. */
+  /** Returns true if any host of the cluster is in maintenance. */
   readonly isMaintained: (cluster: Cluster) => boolean;
-  /** How a stopped member's process came to its end. */
+  /** Determines how a stopped member's process exited. */
   readonly howEnded: (cluster: Cluster, member: string) => Promise<HowEnded>;
-  /** What went wrong, for people, whatever it was. */
+  /** Converts any error into a user-facing message. */
   readonly spoken: (error: unknown) => Sentence;
-  /** Why it begins, for the journal. */
+  /** Returns the reason for starting the recovery, which is recorded in the journal. */
   readonly reasonOf: (wish: Wish) => string;
   readonly upcoming: (clusterId: string, upcoming: Upcoming | null) => void;
-  /** What a person is called for: before it begins, that it does not after all, and what it came to. `isUrgent`: also in quiet hours. */
+  /**
+   * Notifies the user that a recovery is about to start, has been postponed or has finished. An urgent notification is
+   * also sent during quiet hours.
+   */
   readonly call: (cluster: Cluster, what: readonly Sentence[], isUrgent: boolean) => void;
 }
 
-/** Starts recoveries that a person allowed to start by themselves, through the same runner as a person's. */
+/** Starts the recoveries that the user has enabled as automatic. They use the same runner as manual recoveries. */
 export interface ByItself {
-  /** A fresh reading of a cluster. Never rejects: what keeps it from acting is on record. */
+  /**
+   * Processes a new assessment of a cluster. Never rejects; anything that blocks a recovery is written to the audit
+   * log.
+   */
   seen(assessment: Assessment): Promise<void>;
-  /** How a run goes on; those that a person began are none of its. */
+  /** Processes a progress update of a run. Runs that were started manually are ignored. */
   told(run: RunRecord): void;
-  /** The desktop was away, or its clock was set: whatever was about to begin is announced anew. */
+  /** Called after a suspend or a clock jump. Every pending recovery is announced again before it starts. */
   distrust(): void;
   stop(clusterId: string): void;
   read(cluster: Cluster): Automatic;
-  /** By cluster. */
+  /** Returns the pending automatic recoveries, keyed by cluster ID. */
   upcoming(): Readonly<Record<string, Upcoming>>;
 }
 
-/** For the services that start what died by themselves, and for a person to say no. */
+/**
+ * The delay before an automatic recovery starts. It gives a service manager time to restart the process, and the user
+ * time to cancel.
+ */
 const noticeMs = 30_000;
-/** While there are two primaries every second may split the data. */
+/** Fencing has a shorter delay, because the data can diverge further every second that two primaries exist. */
 const fenceNoticeMs = 5_000;
-/** A notice lapses where nothing could begin for so long after its time. */
+/** An announcement expires if the recovery has not been able to start this long after its scheduled time. */
 const lapseMs = 30_000;
-/** After a refusal: what was read may have been of a moment. After each further one it is twice as long. */
+/**
+ * The delay before retrying a refused recovery, because the cause may be transient. The delay doubles with each further
+ * refusal.
+ */
 const againMs = 60_000;
 const mostDoublings = 5;
-/** A person's no holds for so long, or until it was over. */
+/** A recovery that the user cancelled stays suppressed for this long, or until the problem clears. */
 const refusedMs = 24 * 3_600_000;
 const shownRecords = 50;
 
@@ -63,15 +75,21 @@ interface Watched {
   readonly wish: Wish;
   startsAt: number;
   heldBy: Sentence | null;
-  /** What must be in order before notice is given, anew after each refusal; null while a notice stands. */
+  /**
+   * The stage that must succeed before the recovery is announced: the checks after a poll, or planning. It is set again
+   * after each refusal, and is null while an announcement is active.
+   */
   noticeAfter: "look" | "plan" | null;
   refusals: number;
   isBusy: boolean;
-  /** Nothing more is done for this wish: it was, or a person said no. */
+  /** Set when no further action is needed, because the recovery was carried out or the user cancelled it. */
   end: "acted" | "refused" | null;
-  /** What began for it. */
+  /** The ID of the run that was started for this recovery. */
   runId: string | null;
-  /** The last reading did not show it any more; one may have missed it. */
+  /**
+   * True if the last poll no longer showed the problem. One poll is not enough to clear it, because a poll can miss the
+   * problem.
+   */
   isMissed: boolean;
 }
 
@@ -79,14 +97,17 @@ export function createByItself(parts: ByItselfParts): ByItself {
   const { clock, runner } = parts;
   const watched = new Map<string, Watched>();
   const ready = new Map<string, Ready | null>();
-  /** By run, what began here and has not ended. */
+  /** The automatic recoveries that are still running, keyed by run ID. */
   const underWay = new Map<string, Wish>();
-  /** By cluster, what did not help or is a person's, until all is over: then what helps next may begin. */
+  /**
+   * Recoveries that failed or need an operator, keyed by cluster ID. They are skipped until the problem clears, so that
+   * the next applicable recovery can start.
+   */
   const passedOver = new Map<string, readonly Wish[]>();
-  /** What went wrong with the record, which a person is told once. */
+  /** The message code of the last audit log write failure, so that the user is notified of it only once. */
   let unwritten: string | null = null;
 
-  /** On record before it is done: throws where that cannot be. */
+  /** Writes a decision to the audit log before it takes effect. Throws if the write fails. */
   function note(cluster: Cluster, { action, target }: Wish, what: AutomaticRecord["what"], reason: Sentence | null) {
     const { clusterId, name } = cluster;
     parts.log.append({ at: clock.nowMs(), clusterId, cluster: name, action, target, what, reason });
@@ -108,7 +129,10 @@ export function createByItself(parts: ByItselfParts): ByItself {
     note(cluster, now.wish, "over", null);
   }
 
-  /** On whomever: a no to the start of one server is none to be asked again for the next. */
+  /**
+   * Returns true if the user recently cancelled this action on any target, so that cancelling the start of one server
+   * does not lead to a prompt for the next.
+   */
   function wasRefused({ clusterId }: Cluster, { action }: Wish): boolean {
     const last = parts.log.records().findLast((one) => one.clusterId === clusterId && one.action === action);
     return last?.what === "stopped" && clock.nowMs() - last.at < refusedMs;
@@ -135,9 +159,10 @@ export function createByItself(parts: ByItselfParts): ByItself {
   }
 
   function hold(cluster: Cluster, now: Watched, at: NonNullable<Watched["noticeAfter"]>, reason: Sentence): void {
-    // A person's no stands, whatever else is said after it.
+    // A cancellation by the user takes precedence over any later reason to postpone.
     if (now.end !== null) return;
-    // Who was told that it is about to be done may have gone back to sleep.
+    // Notify the user of the delay, because they were told that the recovery was about to start and may have stopped
+    // watching.
     if (now.noticeAfter === null && now.wish.mode === "on")
       parts.call(cluster, [sentence("request/by-itself-waits", actOf(now.wish)), reason], false);
     now.noticeAfter = at;
@@ -151,7 +176,10 @@ export function createByItself(parts: ByItselfParts): ByItself {
     passedOver.set(clusterId, [...(passedOver.get(clusterId) ?? []), wish]);
   }
 
-  /** What somebody stopped is left alone: it may be a colleague's maintenance, also where another would only take its place. */
+  /**
+   * Returns a blocker unless every stopped member crashed. A member may have been stopped for maintenance, so it is
+   * neither restarted nor replaced automatically.
+   */
   async function whyDownOnPurpose(cluster: Cluster, stopped: readonly string[]): Promise<Sentence | null> {
     for (const member of stopped) {
       const how = await parts.howEnded(cluster, member);
@@ -160,7 +188,7 @@ export function createByItself(parts: ByItselfParts): ByItself {
     return null;
   }
 
-  /** Plans as for a person. In a dry run that is all. */
+  /** Plans the recovery in the same way as a manual one, then starts it. A dry run stops after planning. */
   async function begin(cluster: Cluster, now: Watched, stopped: readonly string[]): Promise<void> {
     const { wish } = now;
     const { clusterId } = cluster;
@@ -177,7 +205,10 @@ export function createByItself(parts: ByItselfParts): ByItself {
       return refuse(forPerson);
     }
     if (now.noticeAfter === "plan") return giveNotice(cluster, now);
-    /** Permission, the switch for all and a person's no count until the first command. */
+    /**
+     * The cluster's setting, the global switch and a cancellation by the user all apply until the first command is
+     * sent.
+     */
     const mayStillBegin = (): boolean => {
       const kept = parts.clusterOf(clusterId);
       const isAllowed = kept?.automatic?.[wish.kind] === wish.mode && !parts.isOff() && !parts.isMaintained(kept);
@@ -198,11 +229,14 @@ export function createByItself(parts: ByItselfParts): ByItself {
     note(cluster, wish, wish.mode === "on" ? "began" : "would", null);
   }
 
-  /** What is over ends a wish; what could not be read ends none, nor a person's no. */
+  /**
+   * Updates a tracked recovery from a new assessment, and drops it once the problem has cleared. A failed poll clears
+   * neither the recovery nor the user's cancellation.
+   */
   function follow(cluster: Cluster, assessment: Assessment, wish: Wish | null, now: Watched): void {
     if (wish !== null && isSame(now.wish, wish)) {
       now.isMissed = false;
-      // It helped, and has happened again.
+      // The recovery succeeded, but the problem has occurred again.
       if (now.end === "acted" && wish.finding.firstSeenAt > now.wish.finding.firstSeenAt) forget(cluster, now);
       return;
     }
@@ -223,7 +257,7 @@ export function createByItself(parts: ByItselfParts): ByItself {
 
   async function look(cluster: Cluster, assessment: Assessment): Promise<void> {
     const { clusterId, automatic } = cluster;
-    // A run may end badly after its wish was forgotten.
+    // A run can fail after its recovery is no longer tracked, so the list of skipped recoveries is also cleared here.
     if (!watched.has(clusterId) && passedOver.get(clusterId)?.every((one) => isCertainlyOver(assessment, one)))
       passedOver.delete(clusterId);
     const isPassedOver = (action: string, target: string): boolean =>
@@ -239,7 +273,7 @@ export function createByItself(parts: ByItselfParts): ByItself {
     const around = { assessment, fleet: parts.fleet(), runs: runner.runs(clusterId), nowMs };
     const held = whyHeld(wish, { ...around, ready: ready.get(clusterId) ?? null });
     if (held !== null) return hold(cluster, now, "look", held);
-    // Whoever could not say no while nothing was to begin gets the time for it.
+    // The recovery is no longer blocked, so restart the countdown to give the user time to cancel.
     if (now.noticeAfter === "look") return giveNotice(cluster, now);
     if (nowMs < now.startsAt) return;
     now.isBusy = true;
@@ -260,7 +294,7 @@ export function createByItself(parts: ByItselfParts): ByItself {
       try {
         await look(cluster, assessment);
       } catch (error) {
-        // Only the record throws here: without it nothing begins.
+        // Only an audit log write can throw here. No recovery starts unless it can be logged.
         const reason = parts.spoken(error);
         if (reason.code !== unwritten) parts.call(cluster, [reason], true);
         unwritten = reason.code;
@@ -287,7 +321,7 @@ export function createByItself(parts: ByItselfParts): ByItself {
       const cluster = parts.clusterOf(clusterId);
       const now = watched.get(clusterId);
       if (cluster === null || now === undefined || now.end === "refused") return;
-      // It began while the person was about to say no.
+      // The run started just before the user cancelled it.
       if (now.runId !== null && underWay.has(now.runId)) runner.stop(now.runId);
       now.end = "refused";
       tell(clusterId);
@@ -312,7 +346,7 @@ export function createByItself(parts: ByItselfParts): ByItself {
   };
 }
 
-/** The words of what is done, for a sentence that has them. */
+/** Returns the message parameters that describe a recovery action and its target. */
 function actOf({ action, target }: Pick<Wish, "action" | "target">): Readonly<Record<string, string>> {
   return { act: `${action}.on`, target };
 }

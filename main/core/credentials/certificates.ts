@@ -18,38 +18,50 @@ export interface CertificateDeskParts {
   readonly document: Document<KnownCertificate[]>;
   readonly log: AuditLog<CertificateRecord>;
   readonly operator: string;
-  /** The kept cluster a service belongs to. What was seen of others, in a discovery that came to nothing, binds nobody. */
+  /**
+   * Returns the saved cluster that a service belongs to. Certificates of other services, such as those seen in an
+   * abandoned discovery, are not enforced.
+   */
   readonly clusterAt: (place: ServicePlace) => Cluster | null;
 }
 
-/** A service that is asked over TLS, and how to have its certificate shown. */
+/** A service that is queried over TLS, with a function that fetches its current certificate. */
 export interface SecuredService extends ServicePlace {
   readonly member: string;
   readonly present: () => Promise<Certificate>;
 }
 
 export interface Acceptance {
-  /** The cluster's name as the person typed it. */
+  /** The cluster name that the user typed as confirmation. */
   readonly typed: string;
   readonly reason: string;
   readonly accepted: readonly (ServicePlace & { readonly oldFingerprint: string; readonly newFingerprint: string })[];
 }
 
-/** Remembers what services show, as known_hosts does for hosts, and is the one way to put another certificate in the place of a known one. */
+/**
+ * Pins the TLS certificates of services, as known_hosts does for SSH host keys. A pinned certificate can be replaced
+ * only through this store.
+ */
 export interface CertificateDesk extends KnownCertificates {
-  /** Those that were seen for the first time since then. */
+  /** Returns the certificates that were first seen at or after `atMs`. */
   since(atMs: number): readonly KnownCertificate[];
   read(
     services: readonly SecuredService[],
     reasonOf: (error: unknown, node: string) => Sentence,
   ): Promise<ServiceCertificate[]>;
-  /** Throws RequestError, and then nothing was changed, unless everything is as the person was shown it. */
+  /**
+   * Replaces pinned certificates. Throws RequestError, and changes nothing, if any certificate differs from the one
+   * shown to the user.
+   */
   accept(cluster: Cluster, services: readonly SecuredService[], acceptance: Acceptance): Promise<void>;
 }
 
 export function createCertificateDesk(parts: CertificateDeskParts): CertificateDesk {
   const { clock, document, log, operator } = parts;
-  /** What could not be written is known for as long as the app runs: a full disk must not keep anybody from seeing a cluster. */
+  /**
+   * Certificates that could not be saved stay in memory until the app exits, so that a full disk does not stop
+   * monitoring.
+   */
   const unwritten = new Map<string, KnownCertificate>();
   const keyOf = ({ node, service, target }: ServicePlace): string => JSON.stringify([node, service, target]);
   const knownAt = (place: ServicePlace): KnownCertificate | undefined =>
@@ -76,7 +88,7 @@ export function createCertificateDesk(parts: CertificateDeskParts): CertificateD
       const known = knownAt(place);
       if (known?.certificate.fingerprint === shown.fingerprint) return null;
       if (known !== undefined && parts.clusterAt(place) !== null) return known.certificate;
-      // Known from now on, also while it is being written, and where it cannot be.
+      // Pin the certificate in memory first, so that it is enforced while the write is pending and if the write fails.
       unwritten.set(keyOf(place), { ...place, certificate: shown, knownSince: clock.nowMs() });
       void remember(place, shown, known?.certificate.fingerprint ?? null, "first sight").catch((error: unknown) => {
         if (!(error instanceof StoreError)) throw error;
@@ -99,7 +111,7 @@ export function createCertificateDesk(parts: CertificateDeskParts): CertificateD
     accept: async (cluster, services, { typed, reason, accepted }) => {
       if (typed !== cluster.name)
         throw new RequestError("refused", sentence("request/certificate-name", { name: cluster.name, typed }));
-      // All are looked at anew before anything is written: what the view showed may be old.
+      // Fetch every certificate again before writing anything, because the ones shown to the user may be out of date.
       const checked = await Promise.all(
         accepted.map(async (one) => {
           const service = services.find((other) => keyOf(other) === keyOf(one));

@@ -23,14 +23,20 @@ export interface HostKeyDeskParts {
 
 export interface Replacement {
   readonly login: Login;
-  /** The name as the person typed it; it must be the one the keys are filed under. */
+  /**
+   * The host name that the user typed as confirmation. It must match the name that the keys are stored under in
+   * known_hosts.
+   */
   readonly typed: string;
   readonly oldFingerprint: string;
   readonly newFingerprint: string;
   readonly reason: string;
 }
 
-/** The one way to put another key in the place of a known one: apart from any connection, by name, and on record. */
+/**
+ * The only way to replace a known host key. Replacement is separate from connecting, requires the host name as
+ * confirmation, and is written to the audit log.
+ */
 export interface HostKeyDesk {
   read(login: Login): Promise<HostKeys>;
   replace(replacement: Replacement): Promise<HostKeys>;
@@ -78,7 +84,10 @@ export function createHostKeyDesk(parts: HostKeyDeskParts): HostKeyDesk {
   };
 }
 
-/** What must hold before anything is written, looked at anew: what the view showed may be old. */
+/**
+ * Validates a key replacement before anything is written. The keys are read again, because the ones shown to the user
+ * may be out of date.
+ */
 async function checked(
   parts: HostKeyDeskParts,
   login: ResolvedLogin,

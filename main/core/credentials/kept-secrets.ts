@@ -5,24 +5,27 @@ import { StoreError } from "../../store/durable-file";
 import type { SecretVault } from "../../store/secrets";
 
 export interface KeptSecretsAsker extends Prompter {
-  /** Resolves when what was to be kept or forgotten is; overwrites what nobody judged. */
+  /** Waits for pending saves and deletions, and zeroes the secrets that were never verified. */
   close(): Promise<void>;
 }
 
 /**
- * Answers with what is kept before a person is asked. What a person chose to keep is kept once it was right, and what turns out wrong is
- * forgotten: tried again at each start it would lock the account in the end. `notKept` is told why something right could not be kept.
+ * Wraps a prompter so that a saved secret is tried before the user is prompted. A secret that the user chose to save is
+ * stored only after it has been accepted. A rejected secret is deleted, because retrying it at every startup would
+ * eventually lock the account. `notKept` receives the reason if a valid secret cannot be saved.
  */
 export function answerFromKept(
   person: Prompter,
   vault: SecretVault,
   notKept: (why: Sentence) => void,
-  /** Which kept cluster a service belongs to: its servers share their passwords. */
+  /**
+   * Returns the ID of the saved cluster that a service belongs to. Servers in the same cluster share their passwords.
+   */
   clusterIdAt: (node: string, target: string) => string | null = () => null,
 ): KeptSecretsAsker {
-  /** Typed to be kept, and not judged yet. */
+  /** Secrets that the user chose to save and that have not been verified yet. */
   const unjudged = new Set<Buffer>();
-  /** One after another, so that what was judged last stands. */
+  /** Vault writes are serialized, so that the most recent verification result wins. */
   let last: Promise<void> = Promise.resolve();
   const inTurn = (work: () => Promise<void>): void => void (last = last.then(work));
 
@@ -38,7 +41,10 @@ export function answerFromKept(
     return null;
   }
 
-  /** Whether or not the file can be written now: it would be forgotten the next time it is wrong. */
+  /**
+   * Returns a callback that deletes a saved secret if it is rejected. A failed deletion is ignored, because it is
+   * retried the next time the secret is rejected.
+   */
   function forgottenWhenWrong(name: SecretName): Judged {
     return (isRight) => {
       if (!isRight) inTurn(() => vault.forget(name).catch(() => undefined));
@@ -70,7 +76,10 @@ export function answerFromKept(
     }
   }
 
-  /** What was kept for another server of the same cluster, under whose name it was asked for. */
+  /**
+   * Lists the passwords saved for the same user on other servers of the cluster. A password is stored under the server
+   * that prompted for it.
+   */
   async function elsewhere(question: Parameters<Prompter["ask"]>[0]): Promise<readonly SecretName[]> {
     if (question.kind !== "engine-password") return [];
     const own = clusterIdAt(question.node, question.target);
@@ -88,7 +97,7 @@ export function answerFromKept(
   return {
     ask: async (question, signal) => {
       const names = namesOf(question);
-      // Where one was wrong already, a person says what is tried next.
+      // Use a saved secret only on the first attempt. After a rejection, the user decides what to try next.
       const isFirst = "attempt" in question && question.attempt === 1;
       const kept = isFirst ? await keptFor([...names, ...(await elsewhere(question))]) : null;
       if (kept !== null) return kept;
@@ -105,7 +114,10 @@ export function answerFromKept(
   };
 }
 
-/** What a question asks for, the narrowest name first; nothing for what is never kept. */
+/**
+ * Returns the vault names that could answer a prompt, most specific first. Returns an empty list for prompts whose
+ * responses are never saved.
+ */
 export function namesOf(question: Parameters<Prompter["ask"]>[0]): readonly SecretName[] {
   switch (question.kind) {
     case "passphrase":
@@ -121,7 +133,7 @@ export function namesOf(question: Parameters<Prompter["ask"]>[0]): readonly Secr
       const { engine, user, node, target } = question;
       return [{ kind: "engine-password", engine, user, node, target }];
     }
-    // A code that is right once, and a key that is only confirmed: neither is a secret to keep.
+    // One-time codes and host key confirmations are not secrets that can be saved.
     case "prompts":
     case "host-key-unknown":
       return [];

@@ -4,14 +4,20 @@ import type { ClusterChange } from "../../../contract/model/settings";
 import type { Document } from "../../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
 
-/** Of every kept host: a name is one host with one connection, so the cluster that was kept first tells its login for all. */
+/**
+ * Returns the login of every saved host. Each host name has a single connection, so if several clusters share a host,
+ * the login from the earliest cluster is used.
+ */
 export function keptLogins(clusters: readonly Cluster[]): ReadonlyMap<string, Login> {
   return new Map(
     [...clusters].reverse().flatMap(({ nodes }) => nodes.map(({ node, login }) => [node, login] as const)),
   );
 }
 
-/** Throws RequestError where another login is typed for a host that is kept: its connection may be one that a recovery goes by. */
+/**
+ * Throws RequestError if the user enters a different login for a saved host, because a recovery may be using the
+ * existing connection.
+ */
 export function refuseOtherLogin(kept: Login | undefined, typed: Login): void {
   const differs = (["user", "port", "transport"] as const).some(
     (key) => typed[key] !== undefined && typed[key] !== kept?.[key],
@@ -21,8 +27,9 @@ export function refuseOtherLogin(kept: Login | undefined, typed: Login): void {
 }
 
 /**
- * Sets what was chosen of the logins of some hosts of a cluster. A name is one host with one connection, so it changes in every cluster that
- * has it; these are given. Throws RequestError for a name the cluster has not, and while a recovery is under way anywhere.
+ * Changes the logins of some hosts of a cluster. Each host name has a single connection, so the change applies to every
+ * cluster that uses the host. Returns those clusters. Throws RequestError if a host is not in the cluster or any
+ * recovery is in progress.
  */
 export async function changeLogins(
   inventory: Document<Cluster[]>,
@@ -33,7 +40,7 @@ export async function changeLogins(
   const unknown = nodes.find((name) => !cluster.nodes.some(({ node }) => node === name));
   if (unknown !== undefined) throw new RequestError("not-found", sentence("request/node-unknown", { node: unknown }));
   const now = await inventory.update((clusters) => {
-    // With the lock in hand: a recovery may have begun while it was waited for.
+    // Check while holding the inventory lock, because a recovery may have started during the wait for the lock.
     refuseWhileRecovering();
     return clusters.map((one) => ({
       ...one,
@@ -47,7 +54,7 @@ export async function changeLogins(
   return now.filter((one) => one.nodes.some(({ node }) => nodes.includes(node)));
 }
 
-/** Pure. What a change makes other than it was, as it is put on record. */
+/** Lists the fields that a login change modifies, in the format of the audit log. */
 export function loginChanges(login: Login, change: LoginChange): ClusterChange["changes"] {
   const next = changedLogin(login, change);
   return (["user", "port", "transport"] as const)
@@ -59,7 +66,9 @@ function textOf(value: string | number | undefined): string | null {
   return value === undefined ? null : String(value);
 }
 
-/** What is null goes back to ssh_config and its defaults; what is left out stays as it is. */
+/**
+ * Applies a change to a login. A null field reverts to the ssh_config value or default; an omitted field is unchanged.
+ */
 function changedLogin(login: Login, { user, port, transport }: LoginChange): Login {
   const next = { ...login };
   if (user === null) delete next.user;

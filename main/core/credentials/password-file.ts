@@ -1,4 +1,5 @@
-// Passwords for a process that nobody attends, such as `evenkeel watch` under systemd.
+// One entry of the password file, which supplies passwords to an unattended process such as `evenkeel watch` under
+// systemd.
 import { join } from "node:path";
 import type { Cluster } from "../../../contract/model/inventory";
 import { sentence, type Sentence } from "../../../contract/i18n/message";
@@ -56,14 +57,20 @@ export async function readPasswordFile(environment: Environment): Promise<Passwo
   }
 }
 
-/** Returns the name of the cluster with a service at this place or, without a target, those of all clusters on the host. */
+/**
+ * Returns the name of the cluster whose service listens at `target`. If `target` is null, returns the names of all
+ * clusters on the host.
+ */
 export function listClusterNames(clusters: readonly Cluster[], node: string, target: string | null): readonly string[] {
   const owner = target === null ? null : clusterAt(clusters, { node, target });
   const onHost = clusters.filter(({ nodes }) => nodes.some((one) => one.node === node));
   return onHost.filter((cluster) => target === null || cluster === owner).map(({ name }) => name);
 }
 
-/** Answers the first attempt at a service or sudo password from the file, and passes every other prompt on. */
+/**
+ * Wraps a prompter so that the first attempt at a service or sudo password comes from the password file. All other
+ * prompts go to `next`.
+ */
 export function answerFromPasswordFile(
   next: Prompter,
   environment: Environment,

@@ -1,39 +1,44 @@
 import { targetName, type PasswordSource, type PasswordTry, type ServiceLogin } from "../../probe/wire/service-login";
 import type { Judged, Prompter } from "../../ssh/prompter";
 
-/** Two wrong passwords are enough to lock an account; after them nobody is asked until the person says so. */
+/**
+ * Two wrong passwords can lock an account. After that many, no more prompts are shown until the user re-enables them.
+ */
 const mostRefusals = 2;
 
 export interface Passwords extends PasswordSource {
-  /** The person's act: every password may be asked for again. */
+  /** Re-enables all password prompts. Called only at the user's request. */
   askAgain(): void;
 }
 
 interface Secret {
   readonly text: string;
   readonly judged: Judged | undefined;
-  /** The servers that took it, and those that did not though others do. */
+  /**
+   * The servers that accepted this password. `wrongAt` lists the servers that rejected it although others accept it.
+   */
   readonly rightAt: Set<string>;
   readonly wrongAt: Set<string>;
 }
 
-/** An account of one service in one cluster. */
+/** A user account of one service in one cluster. */
 interface Account {
-  /** The newest first; more than one only where servers differ. */
+  /** The account's passwords, newest first. There is more than one only if the servers use different passwords. */
   secrets: readonly Secret[];
   refusals: number;
   isDeclined: boolean;
-  /** Settles when whoever tries one that is not proven is done. */
+  /** Resolves when the current attempt with an unverified password has finished. */
   last: Promise<void>;
 }
 
 /**
- * Passwords of databases, asked of the person once for a whole cluster and held for as long as the app runs, in memory only. One that is
- * not proven is tried on one server, while the others wait; a wrong one is so tried once and not once a server.
+ * Manages database passwords. The user is prompted once per cluster, and the password stays in memory only, until the
+ * app exits. An unverified password is tried on one server while the others wait, so a wrong password causes one failed
+ * login instead of one per server.
  */
 export function createPasswords(
   prompter: Prompter,
-  /** What the servers have in common that share their passwords: their cluster. */
+  /** Returns a key that identifies the group of servers that share passwords, normally their cluster. */
   realmOf: (node: string, target: string) => string,
 ): Passwords {
   const accounts = new Map<string, Account>();
@@ -48,7 +53,10 @@ export function createPasswords(
     return made;
   }
 
-  /** What this very server took before it was kept in a cluster stays right. */
+  /**
+   * Finds the password to try on a server. A password that the server accepted during discovery is still used after the
+   * cluster is saved.
+   */
   function knownAt(account: Account, place: string): Secret | null {
     const own = [account, ...accounts.values()]
       .flatMap(({ secrets }) => secrets)
@@ -65,7 +73,7 @@ export function createPasswords(
     for (let attempt = account.refusals + 1; attempt <= mostRefusals; attempt += 1) {
       const answer = await prompter.ask({ kind: "engine-password", node, engine, user, target, attempt });
       if (answer.kind !== "secret") break;
-      // What is kept for the others was tried here already.
+      // This server has already rejected the password that is saved for the other servers.
       if (isRefused(answer.secret)) continue;
       const given = {
         text: answer.secret,
@@ -88,7 +96,7 @@ export function createPasswords(
       secret.judged?.(true);
       return;
     }
-    // Others take it and this one never did: it has one of its own.
+    // Other servers accept this password and this server never has, so this server must use a different one.
     if (secret.rightAt.size > 0 && !secret.rightAt.has(place)) return void secret.wrongAt.add(place);
     if (secret.rightAt.size === 0) account.refusals += 1;
     for (const one of accounts.values()) one.secrets = one.secrets.filter((other) => other !== secret);

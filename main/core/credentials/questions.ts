@@ -2,13 +2,19 @@ import type { Answer, Question } from "../../../contract/model/inventory";
 import type { Prompter } from "../../ssh/prompter";
 
 export interface Questions extends Prompter {
-  /** Questions that wait for an answer, oldest first. */
+  /** Returns the prompts that are waiting for a response, oldest first. */
   open(): readonly Question[];
-  /** True when such a question was waiting; a question is answered once. */
+  /**
+   * Delivers the response to a prompt. Returns false if the prompt is not pending, because each prompt accepts only one
+   * response.
+   */
   answer(questionId: string, answer: Answer): boolean;
-  /** Until the returned function is called, prompts for this host do not expire: the operator started the work and is answering. */
+  /**
+   * Stops prompts for this host from expiring until the returned function is called. Used when the operator started the
+   * operation and is present to respond.
+   */
   hold(node: string): () => void;
-  /** Answers every open question with `refuse`. */
+  /** Declines every pending prompt. */
   close(): void;
 }
 
@@ -17,7 +23,7 @@ interface Waiting {
   readonly settle: (answer: Answer) => void;
 }
 
-/** Brings questions of the core to the view and the answers back; a question nobody answers in time is refused. */
+/** Sends the core's prompts to the UI and returns the responses. A prompt that gets no response in time is declined. */
 export function createQuestions(parts: {
   readonly newId: () => string;
   readonly raised: (question: Question) => void;

@@ -17,18 +17,18 @@ import { settingsOf, withSettings } from "./member-settings";
 
 export interface ClusterDeskParts {
   readonly inventory: Document<Cluster[]>;
-  /** Puts on record what is about to be changed; throws where that cannot be written. */
+  /** Writes a change to the audit log before it is applied. Throws if the write fails. */
   readonly note: (cluster: string, subject: string, changes: ClusterChange["changes"]) => void;
   readonly certificates: CertificateDesk;
   readonly byItself: ByItself;
   readonly access: Access;
   readonly wire: Wire;
   readonly engineOf: (cluster: Cluster) => AnyEngine;
-  /** Throws RequestError for one that is not kept. */
+  /** Throws RequestError if the cluster is not in the inventory. */
   readonly clusterOf: (clusterId: string) => Cluster;
-  /** Throws RequestError where a recovery of this cluster is not settled. */
+  /** Throws RequestError if the cluster has a recovery that is running or unresolved. */
   readonly refuseWhileOpen: (cluster: Cluster, code: Code) => void;
-  /** The cluster is read anew as it is now. */
+  /** Restarts polling of the cluster with its new configuration. */
   readonly changed: (cluster: Cluster) => void;
 }
 
@@ -45,7 +45,10 @@ type Requests =
 
 const presentMs = 10_000;
 
-/** What a person may correct of a kept cluster: its members' settings, its name, the certificates its services are known by. */
+/**
+ * Creates the request handlers that edit a saved cluster: member settings, name, automatic recovery and pinned
+ * certificates.
+ */
 export function createClusterDesk(parts: ClusterDeskParts): Pick<Handlers, Requests> {
   const securedServices = (cluster: Cluster): readonly SecuredService[] =>
     parts.engineOf(cluster).open((engine) =>
@@ -67,7 +70,7 @@ export function createClusterDesk(parts: ClusterDeskParts): Pick<Handlers, Reque
     "settings:change": async ({ clusterId, members, change }) => {
       const { settings: fields } = parts.engineOf(parts.clusterOf(clusterId));
       const now = await parts.inventory.update((clusters) => {
-        // With the lock in hand: a recovery may have begun while it was waited for.
+        // Check while holding the inventory lock, because a recovery may have started during the wait for the lock.
         parts.refuseWhileOpen(parts.clusterOf(clusterId), "request/settings-recovering");
         return clusters.map((one) => {
           if (one.clusterId !== clusterId) return one;
@@ -84,7 +87,7 @@ export function createClusterDesk(parts: ClusterDeskParts): Pick<Handlers, Reque
       const { name: before } = parts.clusterOf(clusterId);
       if (before === name) return;
       await parts.inventory.update((clusters) => {
-        // A run's journal and what a person types to approve one name the cluster.
+        // A cluster cannot be renamed during a recovery, because the journal and the typed approval both use its name.
         parts.refuseWhileOpen(parts.clusterOf(clusterId), "request/settings-recovering");
         if (clusters.some((one) => one.name === name))
           throw new RequestError("refused", sentence("request/cluster-name-taken", { name }));
@@ -123,8 +126,9 @@ export function createClusterDesk(parts: ClusterDeskParts): Pick<Handlers, Reque
 }
 
 /**
- * Pure. The kept cluster whose service listens there. Servers of one host are told apart by their ports, which stand in their members'
- * settings whatever each engine calls them, and at the end of a socket's name.
+ * Finds the saved cluster whose service listens at the given address. Servers on the same host are distinguished by
+ * port. The port is taken from the end of the address or socket name and compared with every member setting, because
+ * each engine names that setting differently.
  */
 export function clusterAt(
   clusters: readonly Cluster[],

@@ -22,7 +22,10 @@ interface DiagnosticsParts {
   readonly debugLog: DebugLog;
 }
 
-/** All that helps to find a fault of Evenkeel's own, as JSON text: names of hosts are in it, answers of hosts and secrets are not. */
+/**
+ * Returns JSON diagnostics for debugging Evenkeel itself. The output includes host names, but no command output from
+ * hosts and no secrets.
+ */
 export function diagnostics(parts: DiagnosticsParts): string {
   const { core, clock, preferences, damage, inventory, monitor, runner, debugLog } = parts;
   const told = {

@@ -35,7 +35,10 @@ interface ReportExportParts {
   readonly runner: Runner;
 }
 
-/** Writes the report of a cluster, or of all, to where the person chooses; null when they closed the dialog. */
+/**
+ * Writes a report on one cluster, or on all clusters, to a path that the user chooses. Returns null if the user cancels
+ * the dialog.
+ */
 export async function exportReport(
   parts: ReportExportParts,
   clusters: readonly Cluster[],
@@ -49,7 +52,8 @@ export async function exportReport(
   const name = isAnonymous || isWhole || one === undefined ? "report" : one.name;
   const path = await parts.core.shell.chooseSavePath(`${name}.${format}`);
   if (path === null) return null;
-  // Only now: a person takes their time over the name, and findings and evidence must be of one reading.
+  // Read the data only after the save dialog closes. The dialog can stay open for a long time, and the findings and
+  // evidence must come from the same poll.
   const read = clusters.filter((cluster) => !isWhole || parts.monitor.latest(cluster.clusterId) !== null);
   if (read.length === 0) throw new RequestError("unavailable", sentence("request/no-cluster-read"));
   const untilMs = parts.clock.nowMs();
@@ -96,7 +100,10 @@ async function reportOf(
   return { report, reported };
 }
 
-/** Of the whole fleet the first pages; of one cluster its facts and evidence too. */
+/**
+ * Renders the reports in the requested format. A fleet report has only each cluster's summary; a single-cluster report
+ * also has the details and evidence.
+ */
 function written(
   core: CoreParts,
   format: ReportFormat,
@@ -130,7 +137,7 @@ function written(
   }
 }
 
-/** Pure. Nothing can be told of the time before the cluster was added. */
+/** Returns the start of the report period, which is never earlier than the time the cluster was added. */
 export function toldFrom(
   { addedAt }: Pick<Cluster, "addedAt">,
   last: Pick<Reported, "untilMs"> | null,

@@ -15,10 +15,13 @@ import { keptLogins, refuseOtherLogin } from "../credentials/logins";
 import type { HandlerParts } from "./handler-parts";
 
 const discoveryCallMs = 10_000;
-/** What every engine together looks for among a host's processes. */
+/** The process names that discovery searches for on a host, combined from all engines. */
 const processNames = [...new Set(engines.flatMap((engine) => engine.discovery?.processNames ?? []))];
 
-/** Imported hosts stand before aliases of ssh_config, as they do when a login is resolved. */
+/**
+ * Lists imported hosts and ssh_config aliases. An imported host takes precedence over an alias of the same name, as it
+ * does when a login is resolved.
+ */
 export function knownHosts(parts: HandlerParts, config: SshConfig): readonly KnownHost[] {
   const imported = parts.hosts.read().map(({ name, login }) => knownHost(config, name, login));
   const names = new Set(imported.map(({ alias }) => alias));
@@ -36,7 +39,7 @@ interface DiscoveryRequest {
   readonly addressHosts: AddressHosts;
 }
 
-/** Looks for the clusters behind one host. */
+/** Discovers clusters, starting from one host. */
 export async function findCluster(
   parts: HandlerParts,
   { service = { user: "", certFile: "", keyFile: "" }, addressHosts = {}, ...given }: Takes<"discovery:start">,
@@ -52,14 +55,14 @@ export async function findCluster(
   return { ...found, survey: [lookedFor, seen] };
 }
 
-/** `added` in the result holds the node names of the request's added logins. */
+/** Runs a discovery. In the result, `added` holds the node names of the logins that the request added. */
 export async function runDiscovery(
   parts: HandlerParts,
   { discoveryId, login: seed, saved, service, addressHosts, ...request }: DiscoveryRequest,
 ): Promise<Discovery & { readonly added: readonly string[] }> {
   const startedAt = parts.clock.nowMs();
   const config = await parts.config();
-  // Read at each host: a login that is changed while a cluster is looked for must not be set back.
+  // Read the inventory again for each host, so that a login changed during discovery is not reverted.
   const kept = (node: string): Login | undefined => keptLogins(parts.inventory.read()).get(node);
   const resolve = (node: string, login: Login): KnownHost =>
     knownHost(config, node, withImported(parts.hosts.read(), login));
@@ -73,7 +76,8 @@ export async function runDiscovery(
     (hosts.find(({ alias }) => alias === name) ?? hosts.find(({ hostName }) => hostName === name))?.alias ?? null;
   const added = request.added.map((login): Node => {
     const alias = aliasOf(login.host);
-    // An entry in ssh_config has its own route. Any other host is reached like the rest of the cluster.
+    // A host listed in ssh_config uses its own connection settings. Any other host is reached in the same way as the
+    // rest of the cluster.
     const { user, transport } = seed;
     const inherited = alias === null ? seed : { ...(user && { user }), ...(transport && { transport }) };
     return { node: alias ?? login.host, login: { ...inherited, ...login, host: alias ?? login.host } };
@@ -118,12 +122,14 @@ export async function runDiscovery(
     [...saved, ...added.filter(({ node }) => !saved.some((one) => one.node === node))],
   ).finally(() => releases.forEach((release) => release()));
   const withMembers = new Set(found.clusters.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
-  // Hosts that were only checked for an address, or that run nothing, need no open connection. The first one may still be surveyed.
+  // Close the connections to hosts that run no cluster member or were only checked for an address. The first host stays
+  // connected, because it may still be surveyed.
   const unused = found.tried.slice(1).filter(({ node }) => !withMembers.has(node) && kept(node) === undefined);
   for (const { node } of unused) if (parts.walks.get(node) === discoveryId) await parts.access.forget(node);
   const listRights = (hasMembers: boolean): readonly Sentence[] =>
     [...rightsProblems].flatMap(([node, problems]) => (withMembers.has(node) === hasMembers ? problems : []));
-  // Missing rights explain a host on which nothing was found. On the others they are only worth knowing.
+  // Missing privileges are a problem on a host where nothing was found, because they may be the cause. On other hosts
+  // they are only a note.
   const problems = [...listRights(false), ...found.problems];
   const notes = [...listRights(true), ...parts.certificates.since(startedAt).map(firstSeen)];
   return { ...found, problems, notes, survey: [], added: added.map(({ node }) => node) };
@@ -134,7 +140,7 @@ function firstSeen({ node, service, certificate }: KnownCertificate): Sentence {
   return sentence("discover/certificate", { node, service, fingerprint, subject, until: validUntil });
 }
 
-/** Asks at the first call and gives the same answer to all. */
+/** Wraps `work` so that it runs on the first call only. Later calls return the same promise. */
 function oncePer<T>(work: () => Promise<T>): () => Promise<T> {
   let answer: Promise<T> | null = null;
   return () => (answer ??= work());

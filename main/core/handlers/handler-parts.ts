@@ -30,7 +30,7 @@ import type { CertificateDesk } from "../credentials/certificates";
 import type { Passwords } from "../credentials/passwords";
 import type { Questions } from "../credentials/questions";
 
-/** All that requests are answered with. */
+/** The dependencies of the request handlers. */
 export interface HandlerParts {
   readonly core: CoreParts;
   readonly alerting: { readonly requests: Pick<Handlers, Extract<keyof Handlers, `alerts:${string}`>> };
@@ -49,9 +49,9 @@ export interface HandlerParts {
   readonly vault: SecretVault;
   readonly hostKeys: HostKeyDesk;
   readonly certificates: CertificateDesk;
-  /** By host, the discovery that reached it last. */
+  /** Maps each host to the ID of the discovery that last reached it. */
   readonly walks: Map<string, string>;
-  /** What people changed of kept clusters. */
+  /** The audit log of user changes to saved clusters. */
   readonly log: AuditLog<ClusterChange>;
   readonly operator: string;
   readonly engineOf: (cluster: Cluster) => AnyEngine;

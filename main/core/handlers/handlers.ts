@@ -31,13 +31,13 @@ import type { HandlerParts } from "./handler-parts";
 
 export interface CoreHandlers {
   readonly requests: Handlers;
-  /** Tells the view that a cluster was read. */
+  /** Notifies the UI that a cluster has been polled. */
   readonly tellRead: (clusterId: string) => void;
-  /** Makes a cluster's hosts known and begins to read it. */
+  /** Registers a cluster's hosts and starts polling the cluster. */
   readonly begin: (cluster: Cluster) => void;
 }
 
-/** From the name of a request to what the core does for it. */
+/** Creates the handler for each request that the core accepts. */
 export function createHandlers(parts: HandlerParts): CoreHandlers {
   const clusterOf = (clusterId: string): Cluster => {
     const cluster = parts.inventory.read().find((one) => one.clusterId === clusterId);
@@ -46,7 +46,10 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     return cluster;
   };
   const { begin, begun, recovering, followHosts, fleet, tellFleet, tellRead } = followFleet(parts);
-  /** What to do about an open run comes to nothing where the journal keeps the app from it; the command line leaves it to the app anyway. */
+  /**
+   * If the journal is unusable, report that instead, because the user could not resolve the open run anyway. This does
+   * not apply to a process that is not allowed to run recoveries.
+   */
   const refusalBy = (open: Cluster, code: Code): RequestError => {
     const barred = parts.core.mayRecover ? parts.runner.barred() : null;
     return new RequestError("refused", barred ?? sentence(code, { name: open.name }));
@@ -80,7 +83,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     changed: followHosts,
   });
 
-  /** On record before it is done. */
+  /** Writes a change to the audit log before it is applied. */
   const note = (cluster: string, subject: string, changes: ClusterChange["changes"]): void => {
     if (changes.length > 0)
       parts.log.append({ at: parts.clock.nowMs(), operator: parts.operator, cluster, subject, changes });
@@ -143,7 +146,8 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     },
     "fleet:read": () => Promise.resolve(fleet()),
     "cluster:read": ({ clusterId }) => {
-      // The window asks after each reading of what it shows, and of nothing else.
+      // The window sends this request after each poll of the cluster it is showing, and for no other cluster, so poll
+      // that cluster sooner.
       parts.monitor.hasten(clusterOf(clusterId).clusterId);
       return Promise.resolve(parts.monitor.latest(clusterId));
     },
@@ -155,7 +159,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
     "cluster:forget": async ({ clusterId }) => {
       const cluster = clusterOf(clusterId);
       await parts.inventory.update((now) => {
-        // With the lock in hand: a recovery may have begun while it was waited for.
+        // Check while holding the inventory lock, because a recovery may have started during the wait for the lock.
         if (parts.runner.isUnderWay(clusterId)) throw refusalBy(cluster, "request/run-open");
         note(cluster.name, cluster.name, [{ name: "name", before: cluster.name, after: null }]);
         return now.filter((one) => one.clusterId !== clusterId);
@@ -227,7 +231,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
           throw new RequestError("refused", sentence("request/cluster-name-taken", { name }));
         return [...now, added];
       });
-      // Whoever asked for the fleet meanwhile has begun it.
+      // A concurrent `fleet:read` request may already have started polling the new cluster.
       if (!begun.has(added.clusterId)) begin(added);
       tellFleet();
       return { clusterId: added.clusterId };
@@ -243,7 +247,7 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
           note(cluster.name, node, loginChanges(login, asked.change));
       });
       followHosts();
-      // What the new logins show is announced when it was read; the answer does not wait for it.
+      // Reply without waiting for the poll. The result of polling with the new logins is sent later as an event.
       if (parts.core.watch) for (const one of changed) parts.monitor.refreshSoon(one.clusterId);
       return Promise.resolve(clusterOf(clusterId).nodes);
     },
@@ -302,11 +306,14 @@ export function createHandlers(parts: HandlerParts): CoreHandlers {
   return { requests, tellRead, begin };
 }
 
-/** From the host's own figure, so that logs are corrected by what is shown. */
+/**
+ * Returns a host's clock offset from its displayed metric, so that log times are corrected by the same value that the
+ * user sees.
+ */
 function offsetOf(assessment: Assessment | null, node: string): number | null {
   const figures = assessment?.nodes.find((one) => one.node === node)?.figures ?? [];
   const offset = figures.find(({ name }) => name === "linux/figure.clockOffset")?.figure;
-  // No difference that could be measured.
+  // The clock offset was too small to measure.
   if (offset?.state === "none") return 0;
   return offset?.state === "known" && typeof offset.value === "number" ? offset.value : null;
 }

@@ -16,10 +16,16 @@ interface KnownAtParts {
   readonly knownThen: Pick<KnownThen, "read">;
 }
 
-/** Between two readings that differ in no finding and no role, figures are up to this old. */
+/**
+ * The maximum age of the metrics in a stored assessment. While no finding or role changes, an assessment is stored only
+ * this often.
+ */
 const oldestMs = 15 * 60_000;
 
-/** What was known of a cluster at a moment. Where nobody looked, what was read before is not what was so. */
+/**
+ * Returns a cluster's assessment as of a past time. If the cluster was not being monitored then, the assessment is
+ * null, because an earlier one may no longer have been accurate.
+ */
 export async function knownAt(
   { past, knownThen }: KnownAtParts,
   clusterId: string,
@@ -31,7 +37,8 @@ export async function knownAt(
   if (assessment === null) return { assessment, problem: problem ?? was.problem };
   const { takenAt, staleAfterMs } = assessment;
   return {
-    // What turned critical is kept as of its first look, and was confirmed by the next.
+    // A change to critical is dated from the first poll that showed it, but the stored assessment comes from the next
+    // poll, which confirmed it.
     assessment: {
       ...assessment,
       takenAt: Math.min(takenAt, atMs),
@@ -41,7 +48,7 @@ export async function knownAt(
   };
 }
 
-/** The fleet page of a moment, without anything to act on. Clusters that were not kept yet are not on it. */
+/** Returns the fleet summary as of a past time, without open runs. Clusters that were added later are left out. */
 export async function fleetAt(parts: KnownAtParts, atMs: number): Promise<ClusterSummary[]> {
   const clusters = parts.inventory.read().filter(({ addedAt }) => addedAt <= atMs);
   const rows: ClusterSummary[] = [];

@@ -13,7 +13,7 @@ export interface HostPlanParts {
   readonly runner: Runner;
   readonly pause: (ms: number) => Promise<void>;
   readonly newId: () => string;
-  /** Reads these clusters now. Throws where one of them yields no assessment. */
+  /** Polls the given clusters immediately. Throws if any of them produces no assessment. */
   readonly readNow: (clusters: readonly Cluster[]) => Promise<readonly Assessment[]>;
 }
 
@@ -24,28 +24,38 @@ interface Act {
 }
 
 const lookEveryMs = 1_000;
-/** A cluster that has just changed its leader takes some looks to settle. */
+/** A cluster that has just changed its leader needs several polls to stabilize. */
 const settlesWithinLooks = 30;
 
-/** Pure. What disturbs least comes first: where that fails, no client has noticed anything. */
+/**
+ * Lists the actions that move roles off a host. The least disruptive action comes first, so that clients are unaffected
+ * if it fails.
+ */
 export function actsAway(assessments: readonly Assessment[], node: string, nowMs: number): readonly Act[] {
   return ifHostStops(assessments, node, nowMs)
     .flatMap(({ clusterId, first }) => first.map((act) => ({ clusterId, ...act })))
     .toSorted((one, other) => one.risk.localeCompare(other.risk));
 }
 
-/** Pure. Clusters for which the host has to stay: nothing is handed over for a maintenance that could not begin. */
+/**
+ * Lists the clusters that cannot do without the host. They block the plan, so that no role is moved for a maintenance
+ * that could not start.
+ */
 export function neededBy(assessments: readonly Assessment[], node: string, nowMs: number): HostPlan["objections"] {
   return ifHostStops(assessments, node, nowMs)
     .filter(({ level, first }) => level !== "ok" && first.length === 0)
     .map(({ name }) => ({ name, reason: sentence("recovery/host-needed", { node }) }));
 }
 
-/** Pure. No role goes back to a host while a server there is still to be started: it may need that one. */
+/**
+ * Lists the actions that restore a host after maintenance. Stopped servers are started before any role is moved back,
+ * because a role may depend on them.
+ */
 export function actsBack(assessments: readonly Assessment[], maintenance: Maintenance): readonly Act[] {
   const changed = changedSince(maintenance, assessments) ?? [];
   const down = changed.filter(({ now }) => now === null || isDown(now));
-  // The plan of a second start rests on the first server being down.
+  // Plan only one start per cluster, because the plan for a second start would assume that the first server is still
+  // down.
   const next =
     down.length > 0
       ? [...new Map(down.filter(({ act }) => act !== null).map((one) => [one.clusterId, one])).values()]
@@ -53,7 +63,10 @@ export function actsBack(assessments: readonly Assessment[], maintenance: Mainte
   return next.flatMap(({ clusterId, act }) => (act === null ? [] : [{ clusterId, ...act }]));
 }
 
-/** Each act as its own page would plan it. What would need more there than its cluster's name is not approved along with others. */
+/**
+ * Plans each action in the same way as if it were requested individually. An action that needs more confirmation than
+ * the cluster name is blocked, because it cannot be approved in a batch.
+ */
 export async function planAll(
   { runner, clock, newId }: HostPlanParts,
   clusters: readonly Cluster[],
@@ -78,7 +91,10 @@ export async function planAll(
   return all;
 }
 
-/** One run after the other, each through the runner's own checks; why it ended early, or null. Throws RecoveryError where one is refused. */
+/**
+ * Runs the plans in sequence, each with the runner's usual checks. Returns the reason for stopping early, or null.
+ * Throws RecoveryError if a plan is refused.
+ */
 export async function runAll(
   parts: HostPlanParts,
   { parts: plans }: HostPlan,
@@ -88,7 +104,8 @@ export async function runAll(
     const run = await runToEnd(parts, plan, reason);
     const isStopAsked = run.acts.some(({ kind }) => kind === "stop-asked");
     if (run.state !== "done" || isStopAsked) return sentence("recovery/host-plan-ended", { name, action: plan.action });
-    // The person approved what follows it, and the way back is not to wait for an hour.
+    // Acknowledge the run, because the user has already approved the next one and moving the role back must not wait
+    // for the one-hour cooldown.
     parts.runner.acknowledge(run.runId, reason);
   }
   return null;
@@ -100,7 +117,10 @@ async function runToEnd({ runner }: HostPlanParts, plan: Plan, reason: string): 
   return runner.ended(runId);
 }
 
-/** Null once fresh readings show that no cluster needs the host. */
+/**
+ * Polls until no cluster needs the host, then returns null. Returns a reason if the host is still needed after the last
+ * poll.
+ */
 export async function whyStillNeeded(
   parts: HostPlanParts,
   clusters: readonly Cluster[],

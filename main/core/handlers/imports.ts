@@ -15,9 +15,15 @@ import type { Document } from "../../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
 
 export interface ImportDesk {
-  /** Lets a person choose a file and gives what accepting it would change; null when none was chosen. */
+  /**
+   * Prompts the user for a file and returns the changes that importing it would make. Returns null if no file was
+   * chosen.
+   */
   preview(request: Takes<"hosts:preview-import">): Promise<ImportPreview | null>;
-  /** Applies what the preview of that id showed, and nothing else. Throws RequestError while a recovery is under way, or when the kept hosts are not what they were. */
+  /**
+   * Applies exactly the changes shown in the preview with this ID. Throws RequestError if a recovery is in progress or
+   * the saved hosts have changed since the preview.
+   */
   accept(importId: string): Promise<ImportOutcome>;
 }
 
@@ -27,9 +33,9 @@ export interface ImportParts {
   readonly choosePath: () => Promise<string | null>;
   readonly read: (path: string, format: ImportFormat | null, columns: readonly ColumnChoice[]) => Promise<ReadFile>;
   readonly newId: () => string;
-  /** Throws RequestError while a recovery anywhere is owed an answer. */
+  /** Throws RequestError if any cluster has a recovery that is running or unresolved. */
   readonly refuseWhileRecovering: () => void;
-  /** Hosts may be reached otherwise from now on. */
+  /** Called after an import, because the connection settings of hosts may have changed. */
   readonly changed: () => void;
 }
 
@@ -66,7 +72,7 @@ export function createImportDesk(parts: ImportParts): ImportDesk {
       const { preview, found } = shown;
       const { added, changed, gone, unchangedCount } = preview;
       await parts.hosts.update((now) => {
-        // With the lock in hand: a recovery may have begun while it was waited for.
+        // Check while holding the file lock, because a recovery may have started during the wait for the lock.
         parts.refuseWhileRecovering();
         const difference = differenceOf(now, found, preview.path);
         if (JSON.stringify(difference) !== JSON.stringify({ added, changed, gone, unchangedCount }))
@@ -81,7 +87,9 @@ export function createImportDesk(parts: ImportParts): ImportDesk {
   };
 }
 
-/** An imported host's name stands for its login, as an alias of ssh_config does; what the login itself says wins. */
+/**
+ * Expands the name of an imported host into its login, like an ssh_config alias. Fields set on `login` take precedence.
+ */
 export function withImported(hosts: readonly ImportedHost[], login: Login): Login {
   const host = hosts.find(({ name }) => name === login.host);
   return host === undefined ? login : { ...host.login, ...login, host: host.login.host };

@@ -13,9 +13,9 @@ export interface MaintenanceParts extends HostPlanParts {
   readonly document: Document<Maintenance[]>;
   readonly clusters: () => readonly Cluster[];
   readonly latest: (clusterId: string) => Assessment | null;
-  /** Puts on record what is about to be changed; throws where that cannot be written. */
+  /** Writes a change to the audit log before it is applied. Throws if the write fails. */
   readonly note: (cluster: string, subject: string, changes: ClusterChange["changes"]) => void;
-  /** They are judged anew. */
+  /** Triggers a new assessment of the given clusters. */
   readonly changed: (clusters: readonly Cluster[]) => void;
   readonly announce: (all: EventPayload<"maintenance:changed">) => void;
 }
@@ -24,7 +24,7 @@ type Requests = `maintenance:${"list" | "begin" | "end" | "plan" | "approve"}`;
 
 const rolesKeptMs = 3_600_000;
 
-/** Hosts that somebody works on, until when and why. */
+/** Creates the request handlers for host maintenance windows, each of which has an end time and a reason. */
 export function createMaintenanceDesk(parts: MaintenanceParts): Pick<Handlers, Requests> {
   const { document, clock } = parts;
   const concerned = (node: string): readonly Cluster[] =>
@@ -45,13 +45,16 @@ export function createMaintenanceDesk(parts: MaintenanceParts): Pick<Handlers, R
     return all;
   }
 
-  /** What the servers of a host were before their roles were handed over, also where that did not come to its end. */
+  /**
+   * The roles that each host's servers had before the host was drained. They are recorded even if the drain did not
+   * finish.
+   */
   const handedOver = new Map<string, Pick<Maintenance, "sinceMs" | "roles">>();
 
   function rolesBefore(node: string): Pick<Maintenance, "sinceMs" | "roles"> {
     const [clusters, nowMs, kept] = [concerned(node), clock.nowMs(), handedOver.get(node)];
     if (clusters.length === 0) throw new RequestError("not-found", sentence("request/node-unknown", { node }));
-    // Longer is no new beginning: what its servers were stands since then.
+    // Extending a maintenance window preserves its original start time and recorded roles.
     const going = document.read().find((one) => one.node === node && one.untilMs > nowMs);
     const lately = kept !== undefined && nowMs - kept.sinceMs < rolesKeptMs ? kept : undefined;
     return going ?? lately ?? { sinceMs: nowMs, roles: rolesOn(node, clusters, parts.latest) };

@@ -5,7 +5,7 @@ import type { ClusterChange, MemberSettings, SettingsChange } from "../../../con
 import type { SettingField, SettingFields } from "../../engine/engine";
 import { RequestError } from "../ipc/dispatch";
 
-/** Pure. Every setting of each member, in the order of the engine's fields. */
+/** Lists every setting of each member, in the order of the engine's fields. */
 export function settingsOf(fields: SettingFields, { members }: Cluster): MemberSettings[] {
   return members.map(({ member, node, settings, found = {} }) => ({
     member,
@@ -19,8 +19,9 @@ export function settingsOf(fields: SettingFields, { members }: Cluster): MemberS
 }
 
 /**
- * Pure. The cluster with what was chosen for some of its members, each still telling what had been found, and what it changes.
- * Throws RequestError for a name that is not there and for a value that cannot be one.
+ * Applies a settings change to the named members, and returns the updated cluster with a list of the changes. Each
+ * member retains the values that discovery originally found. Throws RequestError for an unknown member or setting, or
+ * an invalid value.
  */
 export function withSettings(
   fields: SettingFields,
@@ -90,7 +91,9 @@ function kindOf({ kind }: SettingField, name: string): "text" | "number" | "port
   return kind === "number" && /port$/i.test(name) ? "port" : kind;
 }
 
-/** 0 says that there is no such port, where a field's standard says so. */
+/**
+ * Validates a value against its setting's type. Port 0 means "no port" and is allowed only if the field's default is 0.
+ */
 function isOfKind(field: SettingField, name: string, value: SettingValue): boolean {
   switch (kindOf(field, name)) {
     case "flag":
@@ -100,7 +103,8 @@ function isOfKind(field: SettingField, name: string, value: SettingValue): boole
     case "port":
       return Number.isInteger(value) && Number(value) >= (field.default === 0 ? 0 : 1) && Number(value) <= 65_535;
     case "text":
-      // What must be known cannot be set to nothing; what it is sent in is lines.
+      // A required setting cannot be empty. Control characters are rejected, because settings are sent in a line-based
+      // format.
       return (
         typeof value === "string" &&
         !/\p{Cc}/u.test(value) &&

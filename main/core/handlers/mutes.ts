@@ -1,15 +1,18 @@
 import type { Mute } from "../../../contract/model/mutes";
 
-/** As long as everything else that a report may tell of. */
+/** Mutes are retained for as long as the other data that a report can include. */
 const keptMs = 400 * 86_400_000;
 const mostKept = 2_000;
 
-/** Pure. Null where the cluster may call people. */
+/** Returns the mute that is active for a cluster at `nowMs`, or null if the cluster is not muted. */
 export function muteAt(kept: readonly Mute[], clusterId: string, nowMs: number): Mute | null {
   return kept.find((one) => one.clusterId === clusterId && one.fromMs <= nowMs && one.untilMs > nowMs) ?? null;
 }
 
-/** Pure. The newest first. What is in force of this cluster ends now; what ended before stays, for the report. */
+/**
+ * Ends the cluster's active mute and adds `next`, if given, at the front of the list. Expired mutes are retained for
+ * reports.
+ */
 export function withMute(kept: readonly Mute[], clusterId: string, next: Mute | null, nowMs: number): Mute[] {
   const ended = kept.map((one) =>
     one.clusterId === clusterId && one.untilMs > nowMs ? { ...one, untilMs: nowMs } : one,

@@ -4,7 +4,7 @@ import type { Outage, Simulator } from "../../engine/shared/preflight";
 import { listVersionBlockers } from "../../engine/shared/versions";
 import type { Probes, Reading, Readings } from "../../probe/probe";
 
-/** A plan to ask for. */
+/** A target and a cluster state for which the preflight check plans a recovery. */
 export interface Trial<S> {
   readonly target: string;
   readonly scenario: Sentence | null;
@@ -14,15 +14,18 @@ export interface Trial<S> {
 export interface RecoveryTrials<S> {
   readonly action: string;
   readonly trials: readonly Trial<S>[];
-  /** Blocks the recovery although there is no target to plan it for. */
+  /** Problems that block the recovery even though it has no target to plan for. */
   readonly blockers: readonly Sentence[];
   readonly notes: readonly Sentence[];
 }
 
-/** Each plan checks its hosts over SSH, and a cluster may have hundreds of members. */
+/**
+ * Limits the plans per recovery, because each plan checks its hosts over SSH and a cluster may have hundreds of
+ * members.
+ */
 const maxTrials = 40;
 
-/** Pure. Chooses, for each recovery of an engine, the real or simulated states and the targets to plan it for. */
+/** Chooses the targets and the real or simulated cluster states for which each recovery of an engine is planned. */
 export function chooseTrials<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   members: readonly MemberReadings<F, P>[],
@@ -33,7 +36,7 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
   const names = members.map(({ site }) => site.member);
   const outages = [...declared, ...listStartOutages(engine.recoveries, simulator, names.slice(0, maxTrials), declared)];
   const roleObjections: readonly string[] = engine.preflight?.roleObjections ?? [];
-  // Whether an unknown version blocks a recovery depends on its target, so only a plan can say.
+  // Whether an unknown version blocks a recovery depends on the target, so that case is left to planning.
   const { versions } = engine;
   const versionBlockers = versions?.reported(now).length ? listVersionBlockers(versions, now) : [];
   return engine.recoveries.map((recovery): RecoveryTrials<S> => {
@@ -78,7 +81,10 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
   });
 }
 
-/** Each member is killed in turn, for the recoveries that offer to start it and that the engine's own outages do not cover. */
+/**
+ * Simulates killing each member in turn, to test the recoveries that start a member and that the engine's declared
+ * outages do not cover.
+ */
 function listStartOutages<S>(
   recoveries: readonly RecoveryAction<S>[],
   simulator: Simulator<S>,
@@ -116,7 +122,8 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
           problem: "Connection refused",
         });
         return mapReadings(member, (name, reading) => {
-          // A host that hides its processes would hide their absence too, so a liveness without a value stays as it is.
+          // A liveness reading without a value is left unchanged, because a host that hides its processes would also
+          // hide that one has exited.
           if (name === "liveness" && reading.kind === "value")
             return { ...reading, value: Object.assign({}, reading.value, liveness, { kind: "not-running" }) };
           const kind = probes[name]?.ask.kind;

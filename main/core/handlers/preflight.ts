@@ -26,7 +26,7 @@ export async function runPreflight(parts: HandlerParts, cluster: Cluster): Promi
     throw new RequestError("refused", sentence("discover/preflight.recovering", { name }));
   const releases = cluster.nodes.map(({ node }) => parts.questions.hold(node));
   try {
-    // A login may wait for the operator, which must not count against the deadlines of the readings.
+    // Log in first, because a login may wait for the operator and that time must not count against the probe timeouts.
     const logins = await Promise.all(cluster.nodes.map(({ node }) => checkLogin(parts, node)));
     const checked = await planRecoveries(parts, cluster, new Map(logins));
     const problems = [
@@ -55,7 +55,7 @@ function planRecoveries(
   };
   return parts.engineOf(cluster).open(async (engine) => {
     const reader = { access: parts.access, take: createTakeReadings(parts) };
-    // Some conditions compare a reading with the one before it.
+    // Poll twice, because some conditions compare a reading with the previous one.
     const first = await gather(reader, engine, cluster.members, null);
     const { members } = await gather(reader, engine, cluster.members, first, "recovery");
     const recoveries = await Promise.all(
@@ -80,7 +80,10 @@ function decideStatus(checks: readonly PreflightCheck[], blockers: readonly Sent
   return workingCount === checks.length && blockers.length === 0 ? "would-work" : "partly";
 }
 
-/** A recovery records each command on its host first. This only tests the nearest existing directory, so that the check creates nothing. */
+/**
+ * Checks that the login works and can write to the directory where a recovery records its commands. Only the nearest
+ * existing parent directory is tested, so that the check creates nothing.
+ */
 async function checkLogin(parts: HandlerParts, node: string): Promise<readonly [string, Sentence | null]> {
   try {
     const access = parts.access.node(node);

@@ -9,7 +9,10 @@ import { runDiscovery } from "./find-cluster";
 import type { HandlerParts } from "./handler-parts";
 import { keptLogins } from "../credentials/logins";
 
-/** "Discover again" and "Add a server": a preview, then a request that saves it. */
+/**
+ * Creates the handlers for "Discover again" and "Add a server". One request previews the changes and a second one saves
+ * them.
+ */
 export function createRediscoveryHandlers(
   parts: HandlerParts,
   editing: ClusterDeskParts,
@@ -19,7 +22,8 @@ export function createRediscoveryHandlers(
 
   async function preview({ clusterId, logins = [], ...given }: Takes<"discovery:again">): Promise<Rediscovery> {
     const saved = editing.clusterOf(clusterId);
-    // During a recovery a server may be between a stop and a start, and a new login could replace a connection in use.
+    // Refuse during a recovery, because a server may be in the middle of a restart and a new login could replace a
+    // connection that is in use.
     editing.refuseWhileOpen(saved, "request/settings-recovering");
     const engine = parts.engineOf(saved);
     const template = saved.nodes[0]?.login ?? { host: saved.name };
@@ -52,7 +56,7 @@ export function createRediscoveryHandlers(
     if (clusterId === undefined || found === undefined)
       throw new RequestError("not-found", sentence("discover/result-expired"));
     await parts.inventory.update((all) => {
-      // Merged again under the lock, so that a setting corrected since the preview is preserved.
+      // Merge again under the lock, so that a setting changed since the preview is preserved.
       const saved = editing.clusterOf(clusterId);
       editing.refuseWhileOpen(saved, "request/settings-recovering");
       const merged = mergeDiscovery(saved, found.clusters);
@@ -93,7 +97,7 @@ function removeMembers({ cluster, changes }: Merged, names: readonly string[]): 
   return { ...cluster, members, nodes: cluster.nodes.filter(({ node }) => members.some((one) => one.node === node)) };
 }
 
-/** The service account and client certificate with which the saved members are read. */
+/** Returns the service account and client certificate that are used to poll the saved members. */
 function inferServiceAccess(engine: AnyEngine, { members }: Cluster): ServiceAccess {
   const pick = (name: string, among = members): string =>
     String(
@@ -103,7 +107,7 @@ function inferServiceAccess(engine: AnyEngine, { members }: Cluster): ServiceAcc
     );
   // Discovery chooses the user of a Unix socket itself; passing that user would make it connect over TCP.
   const overTcp = members.filter(({ settings }) => !settings.socketDirectory);
-  // A certificate that differs between members is each server's own, which discovery finds again.
+  // If the members use different certificates, each belongs to its own server and discovery will find it again.
   const isShared = new Set(members.map(({ settings }) => settings.certFile)).size === 1;
   return {
     user: pick("user", overTcp),

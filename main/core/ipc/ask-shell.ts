@@ -1,8 +1,8 @@
 import type { ShellAnswer, ShellAsks, ToShell } from "./link";
 
-/** Puts to the shell what only it can do. */
+/** Sends requests to the Electron main process for operations that only that process can perform. */
 export interface ShellDesk {
-  /** Rejects with what the shell says went wrong. */
+  /** Sends a request. Rejects with the error text that the Electron main process returns. */
   ask<N extends keyof ShellAsks>(ask: N, taken: ShellAsks[N]["takes"]): Promise<ShellAsks[N]["gives"]>;
   heard(id: number, answer: ShellAnswer): void;
 }

@@ -3,8 +3,9 @@ import { createInterface } from "node:readline";
 import { z } from "zod";
 
 /**
- * Only the process that holds the journal lock may run recoveries. It serves a socket, so that the command line can use its runner.
- * Each message is one line of JSON. The address and a token are in this file of the data directory, which only its owner can read.
+ * The file in the data directory that holds the control socket's address and token. Only its owner can read it. Only
+ * the process that holds the journal lock may run recoveries, so it serves this socket to let the CLI use its runner.
+ * Each message is one line of JSON.
  */
 export const controlFile = "control.json";
 export const controlFileSchema = z.object({ address: z.string(), token: z.string() });
@@ -25,7 +26,7 @@ export function sendLine(socket: Socket, message: object): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
 }
 
-/** Calls `receive` for each message. Anything that is not one closes the connection, and so does an error on it. */
+/** Calls `receive` for each message. An invalid message or a socket error closes the connection. */
 export function receiveLines<T>(socket: Socket, schema: z.ZodType<T>, receive: (message: T) => void): void {
   const lines = createInterface({ input: socket });
   lines.on("error", () => socket.destroy());

@@ -15,7 +15,10 @@ const alwaysServed: readonly RequestName[] = [
   ...(["damage:read", "preferences:read", "fleet:read", "cluster:refresh", "cluster:read"] as const),
   ...(["recovery:runs", "recovery:journal", "recovery:stop", "recovery:acknowledge"] as const),
 ];
-/** Not served by a single command: it exits when its own run ends, which would cut off a run that it began for another. */
+/**
+ * A one-shot CLI command does not serve these requests. It exits when its own run ends, which would interrupt a run
+ * that it started for another process.
+ */
 const servedWhileWatching: readonly RequestName[] = [
   "recovery:plan",
   "recovery:plan-undo",
@@ -31,11 +34,17 @@ export interface ControlServerParts {
   readonly directory: string;
   readonly core: Pick<Core, "handle" | "onEvent">;
   readonly isWatching: boolean;
-  /** The socket could not be opened. Monitoring and recoveries go on, and the command line reports that it cannot connect. */
+  /**
+   * Called if the socket cannot be opened. Monitoring and recoveries continue, and the CLI reports that it cannot
+   * connect.
+   */
   readonly failed: (error: unknown) => void;
 }
 
-/** Serves recovery requests to the command line. Only the holder of the journal lock may call this. Returns what closes the socket. */
+/**
+ * Serves recovery requests from the CLI. Only the holder of the journal lock may call this. Returns a function that
+ * closes the socket.
+ */
 export function serveControl({ directory, core, isWatching, failed }: ControlServerParts): () => Promise<void> {
   const token = randomUUID();
   const served = isWatching ? [...alwaysServed, ...servedWhileWatching] : alwaysServed;
@@ -67,7 +76,7 @@ export function serveControl({ directory, core, isWatching, failed }: ControlSer
     if (process.platform === "win32") return `\\\\.\\pipe\\evenkeel-${randomUUID()}`;
     const path = resolve(directory, "control.sock");
     if (Buffer.byteLength(path) <= maxSocketPathBytes) {
-      // Left by a process that was killed.
+      // Remove any stale socket left by a process that was killed.
       rmSync(path, { force: true });
       return path;
     }

@@ -3,7 +3,7 @@ import { sentence, type Sentence } from "../../../contract/i18n/message";
 
 export type RequestErrorKind = "not-found" | "refused" | "unavailable";
 
-/** A request that was understood and cannot be granted. */
+/** Thrown for a valid request that cannot be fulfilled. */
 export class RequestError extends Error {
   readonly kind: RequestErrorKind;
   readonly sentence: Sentence;
@@ -15,17 +15,18 @@ export class RequestError extends Error {
   }
 }
 
-/** One function a request; total, or the core does not compile. */
+/** Maps each request name to its handler. A missing handler is a compile error. */
 export type Handlers = { readonly [N in RequestName]: (argument: Takes<N>) => Promise<Gives<N>> };
 
-/** An error of any layer that carries its sentence for people. */
+/** An error, from any layer, that carries a user-facing message. */
 interface Spoken {
   readonly sentence: Sentence;
 }
 
 /**
- * Checks the argument, calls the handler and turns what it throws into a reply; the only place where errors become replies.
- * The argument is checked here a second time: the command line comes this way too, without the shell's check.
+ * Validates the argument, calls the handler and converts any thrown error into a reply. No other code converts errors
+ * into replies. The argument is validated here as well as in the Electron main process, because CLI requests do not
+ * pass through that process.
  */
 export async function answer<N extends RequestName>(
   handlers: Handlers,
@@ -53,7 +54,7 @@ export async function answer<N extends RequestName>(
   }
 }
 
-/** What an error itself says to people; null when it has no words for them. */
+/** Returns the user-facing message attached to an error, or null if the error has none. */
 export function spokenBy(error: unknown): Sentence | null {
   return isSpoken(error) ? error.sentence : null;
 }

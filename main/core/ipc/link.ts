@@ -2,7 +2,10 @@ import type { EventName, RequestName } from "../../../contract/ipc/channel-names
 import type { KeyStorageState } from "../../../contract/model/secrets";
 import type { CoreParts } from "./port";
 
-/** What only the shell can do, with what it takes and gives; a failure is told by its problem. */
+/**
+ * The operations that only the Electron main process can perform, with their argument and result types. A failure is
+ * returned as error text.
+ */
 export interface ShellAsks {
   readonly "choose-save-path": { readonly takes: string; readonly gives: string | null };
   readonly "choose-open-path": { readonly takes: null; readonly gives: string | null };
@@ -14,21 +17,21 @@ export interface ShellAsks {
 export type ShellAnswer =
   | { readonly ok: true; readonly value: unknown }
   | { readonly ok: false; readonly problem: string };
-/** The shell's side: one function for each ask. */
+/** The Electron main process implements one handler for each of these operations. */
 export type ShellActs = {
   readonly [N in keyof ShellAsks]: (taken: ShellAsks[N]["takes"]) => Promise<ShellAsks[N]["gives"]>;
 };
 
-/** What the shell tells the core's process, over its message port. */
+/** The messages that the Electron main process sends to the core process over its message port. */
 export type ToCore =
   | { readonly kind: "start"; readonly parts: Omit<CoreParts, "shell"> }
   | { readonly kind: "request"; readonly id: number; readonly name: RequestName; readonly argument: unknown }
   | { readonly kind: "power"; readonly state: "suspended" | "resumed" }
-  /** The app ends: what is open is closed, and the process ends by itself. */
+  /** The app is quitting. The core process closes its connections and files, then exits. */
   | { readonly kind: "close" }
   | { readonly kind: "shell-answer"; readonly id: number; readonly answer: ShellAnswer };
 
-/** What the core's process tells the shell. */
+/** The messages that the core process sends to the Electron main process. */
 export type ToShell =
   | { readonly kind: "started" }
   | { readonly kind: "failed"; readonly problem: string }

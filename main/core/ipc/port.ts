@@ -1,27 +1,35 @@
 import type { EventName, EventPayload, Reply, RequestName, Takes } from "../../../contract/ipc/channels";
 import type { KeyStorage } from "../../store/secrets";
 
-/** The core as its host sees it: the desktop shell through a message port, the command line directly. */
+/**
+ * The public interface of the core. The Electron main process calls it through a message port, and the CLI calls it
+ * directly.
+ */
 export interface Core {
-  /** Never rejects: what goes wrong is a reply with `ok: false`. The argument must have passed the request's schema. */
+  /**
+   * Handles a request. Never rejects; an error is returned as a reply with `ok: false`. The argument must match the
+   * request's schema.
+   */
   handle<N extends RequestName>(name: N, argument: Takes<N>): Promise<Reply<N>>;
-  /** The desktop goes to sleep, or is back: nothing read before is of now. */
+  /** Reports that the computer is suspending or has resumed. All earlier readings are then treated as stale. */
   power(state: "suspended" | "resumed"): void;
   onEvent(listener: CoreListener): () => void;
-  /** Ends every connection and closes every file. A run that is under way stays in the journal and is shown at the next start. */
+  /**
+   * Closes all connections and files. A run that is in progress stays in the journal and is shown at the next startup.
+   */
   close(): Promise<void>;
 }
 
 export type CoreListener = <N extends EventName>(name: N, payload: EventPayload<N>) => void;
 
-/** What the core asks of the desktop it runs on. */
+/** The services that the core needs from the desktop environment. */
 export interface ShellPort {
   readonly keyStorage: KeyStorage;
-  /** The path a person chose for a file, or null when the dialog was closed. */
+  /** Shows a save dialog. Returns the chosen path, or null if the user cancels. */
   chooseSavePath(suggestedName: string): Promise<string | null>;
-  /** The absolute path of a file a person chose to be read, or null when the dialog was closed. */
+  /** Shows an open dialog. Returns the absolute path of the chosen file, or null if the user cancels. */
   chooseOpenPath(): Promise<string | null>;
-  /** Draws a page and gives it as PDF; null where nothing is there to draw it, as in plain Node. */
+  /** Renders HTML as a PDF. Null if no renderer is available, as in plain Node. */
   readonly printPdf: ((html: string) => Promise<Uint8Array>) | null;
 }
 
@@ -31,14 +39,17 @@ export interface CoreParts {
   /** Electron's version, or `none` in plain Node. */
   readonly electron: string;
   readonly shell: ShellPort;
-  /** Null: `~/.ssh/config`. */
+  /** The path of the SSH config file, or null to use `~/.ssh/config`. */
   readonly sshConfigPath: string | null;
-  /** False where nobody can be asked: every question is refused at once. */
+  /** False if no user is present. Every prompt is then declined immediately. */
   readonly interactive: boolean;
-  /** False where nothing may be changed: the journal is then only read, because another process may be writing it. */
+  /**
+   * False if this process must not change clusters. The journal is then opened read-only, because another process may
+   * be writing to it.
+   */
   readonly mayRecover: boolean;
-  /** For a dry run, without `mayRecover`: plans are made, and none can run because the journal cannot be written. */
+  /** Set for a dry run, with `mayRecover` false. Plans can be created but not run, because the journal is read-only. */
   readonly plansOnly?: boolean;
-  /** False for a one-shot command: clusters are read when asked, not in cycles. */
+  /** False for a one-shot command, which polls clusters on request instead of continuously. */
   readonly watch: boolean;
 }

@@ -3,11 +3,14 @@ import type { ToCore, ToShell } from "./link";
 import { createCore } from "../core";
 import type { Core } from "./port";
 
-/** The core in a process of its own: whatever it does, the window stays quick, and if it falls the window stays. */
+/**
+ * The core runs in its own process, so that the window stays responsive while the core is busy and survives if the core
+ * crashes.
+ */
 const port = process.parentPort;
 const tell = (message: ToShell): void => port.postMessage(message);
 
-// Whatever nobody waited for must not end the monitoring of every cluster.
+// An unhandled rejection must not stop the monitoring of all clusters.
 process.on("unhandledRejection", (error) => console.error(error));
 
 let core: Core | null = null;

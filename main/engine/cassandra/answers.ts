@@ -4,11 +4,11 @@ import { ParseError } from "../../probe/probe";
 import type { Replication, RingNode } from "./ring";
 import { spanOf, type TokenSpan } from "./subranges";
 
-/** A node as it tells of itself, or as another tells of it. */
+/** A node as reported by `system.local` on the node itself or by `system.peers_v2` on another node. */
 export interface ToldNode extends RingNode {
   readonly release: string;
   readonly schema: string | null;
-  /** Where it listens for clients. */
+  /** The address on which the node accepts client connections. */
   readonly clientAddress: string;
 }
 
@@ -17,12 +17,12 @@ export interface LocalNode extends ToldNode {
   readonly partitioner: string;
 }
 
-/** The rows of a `SELECT JSON`. */
+/** Parses the rows returned by a `SELECT JSON` statement. */
 export function rowsOf(what: string, text: string): readonly JsonObject[] {
   return parseJsonObject(what, `{"rows":${text}}`).objects("rows");
 }
 
-/** `2026-12-17 16:47:41.748Z` */
+/** Reads a timestamp column such as `2026-12-17 16:47:41.748Z` as milliseconds since the epoch. */
 export function instantIn(row: JsonObject, name: string): number | null {
   const text = row.textOrNull(name);
   if (text === null) return null;
@@ -42,7 +42,8 @@ function toldNode(row: JsonObject, address: string, port: string, client: string
   const odd = tokens.find((token) => !/^-?\d{1,39}$/.test(token));
   if (odd !== undefined) throw new ParseError("a token", odd);
   const hostId = row.text("host_id");
-  // It may become an argument of `nodetool removenode`, which also takes `force` there.
+  // Validate the host ID, because it may be passed to `nodetool removenode`, which also accepts `force` in that
+  // position.
   if (!/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(hostId))
     throw new ParseError("the identity of a node", hostId);
   return {
@@ -74,7 +75,10 @@ export function parseLocal(text: string): LocalNode {
   };
 }
 
-/** A row whose node has not told its identity yet is left out: it is just being met (5.0). */
+/**
+ * Parses `system.peers_v2`. Skips rows without a host ID, data centre or rack, which Cassandra 5.0 returns for a newly
+ * discovered peer.
+ */
 export function parsePeers(text: string): readonly ToldNode[] {
   const what = "the other nodes";
   return rowsOf(what, text)
@@ -88,14 +92,17 @@ export function parsePeers(text: string): readonly ToldNode[] {
     .map((row) => toldNode(row, "peer", "peer_port", "native_address"));
 }
 
-/** What a node has heard of another, or of itself. */
+/** The gossip state that a node holds for a peer or for itself. */
 export interface Gossip {
   readonly address: string;
-  /** Grows with each start. */
+  /** Increases each time the node starts. */
   readonly generation: number;
-  /** Grows each second, as long as the node lives and word of it arrives. */
+  /** Increases every second while the node is alive and its gossip messages arrive. */
   readonly heartbeat: number;
-  /** `NORMAL`, `BOOT`, `LEAVING`, `shutdown`; goes on saying `NORMAL` of a dead one (4.1, 5.0). Empty where nothing is told. */
+  /**
+   * The gossip status, such as `NORMAL`, `BOOT`, `LEAVING` or `shutdown`; empty if not reported. Remains `NORMAL` for a
+   * dead node (4.1, 5.0).
+   */
   readonly status: string;
   readonly hostId: string | null;
   readonly schema: string | null;
@@ -122,11 +129,11 @@ function addressOf(row: JsonObject): string {
   return `${row.text("address")}:${row.count("port")}`;
 }
 
-/** A node's connections to another. */
+/** A node's outbound connections to one peer. */
 export interface Link {
   readonly address: string;
   readonly connections: number;
-  /** Messages that were given up before they left: too old, or too many. */
+  /** The number of messages dropped before sending, because they expired or the connection was overloaded. */
   readonly droppedOut: number;
 }
 
@@ -140,7 +147,7 @@ export function parseOutbound(text: string): readonly Link[] {
 
 export interface Inbound {
   readonly address: string;
-  /** Messages that were too old to be worth an answer when their turn came. */
+  /** The number of received messages that expired before they could be processed. */
   readonly dropped: number;
 }
 
@@ -157,7 +164,7 @@ export interface Pool {
   readonly active: number;
   readonly waiting: number;
   readonly done: number;
-  /** Since the node started. */
+  /** The number of tasks blocked since the node started. */
   readonly blocked: number;
 }
 
@@ -172,7 +179,7 @@ export function parsePools(text: string): readonly Pool[] {
   }));
 }
 
-/** Writes that a node keeps for another that did not take them. */
+/** The hints (undelivered writes) that a node stores for one peer. */
 export interface Hints {
   readonly hostId: string;
   readonly address: string;
@@ -189,7 +196,7 @@ export function parseHints(text: string): readonly Hints[] {
   }));
 }
 
-/** A compaction, cleanup or the like that runs. */
+/** A running compaction, cleanup or similar SSTable task. */
 export interface Task {
   readonly table: string;
   readonly kind: string;
@@ -215,7 +222,8 @@ export interface Keyspace {
 export function parseKeyspaces(text: string): readonly Keyspace[] {
   return rowsOf("the keyspaces", text).map((row) => {
     const name = row.text("keyspace_name");
-    // Cassandra takes no others, and this one may become an argument of nodetool.
+    // Cassandra allows only word characters in a keyspace name. Validate the name, because it may be passed to
+    // nodetool.
     if (!/^\w+$/.test(name)) throw new ParseError("the name of a keyspace", name);
     return { name, replication: replicationOf(row.object("replication")) };
   });
@@ -223,7 +231,7 @@ export function parseKeyspaces(text: string): readonly Keyspace[] {
 
 function replicationOf(row: JsonObject): Replication {
   const name = row.text("class").replace(/^.*\./, "");
-  /** `3/1` is three copies, one of them for a while only. */
+  /** A replication factor of `3/1` means three replicas, one of which is transient. */
   const copies = (key: string): number => {
     const value = row.text(key);
     if (!/^\d+(?:\/\d+)?$/.test(value)) throw new ParseError(`the copies in ${key}`, value);
@@ -246,9 +254,11 @@ function replicationOf(row: JsonObject): Replication {
 export interface Table {
   readonly keyspace: string;
   readonly table: string;
-  /** How long a deletion is remembered; after that nothing tells a copy that missed it. */
+  /**
+   * How long tombstones are kept (`gc_grace_seconds`). A replica that misses a deletion for longer never learns of it.
+   */
   readonly graceMs: number;
-  /** Null where its identity does not tell when it was made. */
+  /** The creation time, or null if the table ID is not a time-based UUID. */
   readonly createdAt: number | null;
 }
 
@@ -261,7 +271,9 @@ export function parseTables(text: string): readonly Table[] {
   }));
 }
 
-/** A UUID of version 1 holds its moment, in tenths of microseconds since October 1582. */
+/**
+ * Returns the timestamp of a version 1 UUID in epoch milliseconds. The UUID counts 100 ns intervals since October 1582.
+ */
 export function momentOf(uuid: string): number | null {
   const found = /^([0-9a-f]{8})-([0-9a-f]{4})-1([0-9a-f]{3})-/.exec(uuid);
   if (found === null) return null;
@@ -269,7 +281,7 @@ export function momentOf(uuid: string): number | null {
   return Number((ticks - 0x01b21dd213814000n) / 10_000n);
 }
 
-/** A repair that was begun from this node since it started. */
+/** A repair that this node has coordinated since it started. */
 export interface Repair {
   readonly keyspace: string;
   readonly tables: readonly string[];
@@ -278,11 +290,14 @@ export interface Repair {
   readonly hasSucceeded: boolean;
   readonly problem: string | null;
   readonly ranges: readonly TokenSpan[];
-  /** Not incremental. */
+  /** True for a full repair, false for an incremental repair. */
   readonly isFull: boolean;
-  /** Nodes that took part, this one too. */
+  /** The number of participating nodes, including the coordinator. */
   readonly copies: number;
-  /** Of all copies of its ranges; not a preview, nor of some hosts alone, nor one that passes over those that are down. */
+  /**
+   * True if the repair covered all replicas of its ranges: it was not a preview, was not limited to some hosts or data
+   * centres, and did not skip down nodes.
+   */
   readonly isWhole: boolean;
 }
 
@@ -295,7 +310,7 @@ export function parseRepairs(text: string): readonly Repair[] {
     hasSucceeded: row.textOrNull("status") === "success",
     problem: row.textOrNull("failure_cause"),
     ranges: row.texts("options_ranges").map(spanOf),
-    // `options_incremental` is never filled in (4.1, 5.0).
+    // Use the `type` column, because Cassandra 4.1 and 5.0 never fill in `options_incremental`.
     isFull: row.textOrNull("type") === "full",
     copies: row.texts("participants").length + 1,
     isWhole:
@@ -306,14 +321,20 @@ export function parseRepairs(text: string): readonly Repair[] {
 }
 
 export interface Options {
-  /** For a node that is away longer no more hints are kept; null where this version does not tell. */
+  /**
+   * Hints are no longer stored for a node that is down longer than this. Null if this Cassandra version does not report
+   * the setting.
+   */
   readonly hintWindowMs: number | null;
   readonly hasLogins: boolean;
 }
 
 const spansMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** `[{"name": "max_hint_window", "value": "3h"}, {"name": "authenticator", "value": null}]`; null is its own default, which lets everybody in. */
+/**
+ * Parses settings such as `[{"name": "max_hint_window", "value": "3h"}, {"name": "authenticator", "value": null}]`. A
+ * null authenticator is Cassandra's default, which requires no login.
+ */
 export function parseOptions(text: string): Options {
   const values = new Map(rowsOf("the settings", text).map((row) => [row.text("name"), row.textOrNull("value") ?? ""]));
   const [, amount, unit = "ms"] = /^(\d+)(ms|s|m|h|d)?$/.exec(values.get("max_hint_window") ?? "") ?? [];

@@ -3,21 +3,24 @@ import { copiesOf, spareOf, type Replicas, type Replication, type Spare } from "
 import { isServing, type CassandraSnapshot, type Node, type Place, type Spread } from "./snapshot";
 
 /**
- * Nodes that take requests and reach the same others. There is one side where all is well, and more where the network is split: what one
- * of them can serve another may have to refuse.
+ * A group of serving nodes that can all reach the same peers. A healthy cluster has one side. A network partition
+ * creates several, and one side may serve requests that another must reject.
  */
 export interface Side {
   readonly nodes: readonly Node[];
-  /** By the ring's places: proven to be reached from here. */
+  /** For each ring member, by index: whether this side is confirmed to reach it. */
   readonly reaches: readonly boolean[];
-  /** Not proven to be lost to this side. */
+  /** For each ring member, by index: true unless this side is confirmed to have lost contact with it. */
   readonly mayReach: readonly boolean[];
 }
 
-/** They are asked for anew with every keyspace and level, and each is as large as the ring. */
+/**
+ * Caches the sides per snapshot, because they are needed for every keyspace and consistency level, and each is as large
+ * as the ring.
+ */
 const known = new WeakMap<CassandraSnapshot, readonly Side[]>();
 
-/** The side that reaches most nodes comes first. */
+/** Returns the sides of the network partition, starting with the side that reaches the most nodes. */
 export function sidesOf(snapshot: CassandraSnapshot): readonly Side[] {
   const sides = known.get(snapshot) ?? sidesIn(snapshot);
   known.set(snapshot, sides);
@@ -46,18 +49,21 @@ function sidesIn({ nodes, places }: CassandraSnapshot): readonly Side[] {
   return [...sides.values()].sort((one, other) => count(other) - count(one));
 }
 
-/** A consistency level that clients ask for, with the copies that must answer. */
+/** A consistency level and the number of replicas that must respond to satisfy it. */
 export interface Level {
-  /** As CQL writes it. */
+  /** The name of the level in CQL. */
   readonly name: "ONE" | "QUORUM" | "LOCAL_QUORUM" | "ALL";
-  /** Where only its copies count; null for all. */
+  /** The data centre whose replicas count towards the level, or null if all replicas count. */
   readonly dataCentre: string | null;
   readonly needs: number;
 }
 
 const majority = (copies: number): number => Math.floor(copies / 2) + 1;
 
-/** Of one data centre `QUORUM` and `LOCAL_QUORUM` are the same. */
+/**
+ * Lists the consistency levels to evaluate. `LOCAL_QUORUM` is omitted for a single data centre, because it equals
+ * `QUORUM` there.
+ */
 export function levelsOf(replication: Replication): readonly Level[] {
   const copies = copiesOf(replication);
   if (copies === 0) return [];
@@ -76,19 +82,22 @@ export function levelsOf(replication: Replication): readonly Level[] {
   ];
 }
 
-/** The levels at which a majority answers, which most clients use. */
+/**
+ * Lists the quorum levels, which most clients use: `LOCAL_QUORUM` for each data centre if there are several, otherwise
+ * `QUORUM`.
+ */
 export function quorumsOf(replication: Replication): readonly Level[] {
   const levels = levelsOf(replication);
   const local = levels.filter(({ name }) => name === "LOCAL_QUORUM");
   return local.length > 0 ? local : levels.filter(({ name }) => name === "QUORUM");
 }
 
-/** `LOCAL_QUORUM in dc1` */
+/** Formats a consistency level, for example `LOCAL_QUORUM (dc1)`. */
 export function levelText({ name, dataCentre }: Level): string {
   return dataCentre === null ? name : `${name} (${dataCentre})`;
 }
 
-/** The copies that count at this level. */
+/** Returns the replicas that count towards the given consistency level. */
 export function countedReplicas({ places }: CassandraSnapshot, { replicas }: Spread, { dataCentre }: Level): Replicas {
   if (dataCentre === null) return replicas;
   return replicas.map((nodes) => nodes.filter((node) => places[node]?.told.dataCentre === dataCentre));
@@ -96,7 +105,10 @@ export function countedReplicas({ places }: CassandraSnapshot, { replicas }: Spr
 
 export type Domain = "node" | "host" | "rack";
 
-/** What may still fail of nodes, hosts or racks before this level is refused for some rows; `without` is taken to be down. */
+/**
+ * Computes how many more nodes, hosts or racks can fail before some rows become unavailable at this consistency level.
+ * The member named by `without` is treated as down.
+ */
 export function spareAt(
   snapshot: CassandraSnapshot,
   keyspace: Spread,
@@ -116,14 +128,17 @@ export function spareAt(
   return spareOf(countedReplicas(snapshot, keyspace, level), level.needs, isLive, nameOf);
 }
 
-/** The part of the ring, 0 to 1, whose rows no node that can be read serves at this level; only what is proven to be down counts as lost. */
+/**
+ * Returns the fraction of the ring (0 to 1) that no reachable node can serve at this consistency level. Only replicas
+ * confirmed to be down count as lost.
+ */
 export function refusedShare(snapshot: CassandraSnapshot, keyspace: Spread, level: Level): number {
   return shareRefusedBy(sidesOf(snapshot), snapshot, keyspace, level);
 }
 
 /**
- * The part of it that nobody else can serve either: nodes that are neither read nor heard, and not proven to have ended, may serve each other on
- * the far side of a split.
+ * Returns the fraction of the ring that is certainly unavailable to every client. Nodes that are unreachable and absent
+ * from gossip, but not confirmed to be stopped, may still serve requests on the other side of a network partition.
  */
 export function provenRefusedShare(snapshot: CassandraSnapshot, keyspace: Spread, level: Level): number {
   const farSide = { mayReach: snapshot.places.map(isHidden) };

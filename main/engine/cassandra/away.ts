@@ -1,9 +1,13 @@
 import { judgedTables } from "./repaired";
 import { isServing, placeIn, type CassandraSnapshot, type Node } from "./snapshot";
 
-/** Of the nodes that serve, most do not list it: somebody removed or replaced it while it was away. */
+/**
+ * Returns true if most serving nodes do not list this node as a peer, which means it was removed or replaced while it
+ * was down.
+ */
 export function isRemoved({ nodes }: CassandraSnapshot, node: Node): boolean {
-  // One that did not answer when it was found may be known by the name in its configuration alone.
+  // A node that did not respond during discovery may be known only by its configured host name, which cannot be
+  // compared with peer addresses.
   if (isServing(node) || !/^(?:[\d.]+|[\da-f]*:[\da-f:]+):\d+$/.test(node.address)) return false;
   const told = nodes.flatMap(({ standing, readings: { peers } }) =>
     isServing({ standing }) && peers.kind === "value" ? [peers.value] : [],
@@ -12,7 +16,10 @@ export function isRemoved({ nodes }: CassandraSnapshot, node: Node): boolean {
   return listing.length * 2 < told.length;
 }
 
-/** How long the others have kept writes for a node that it did not take; null where they keep none, which tells nothing. */
+/**
+ * Returns the age of the oldest hint that other nodes store for this node. Returns null if there are no hints, which
+ * does not prove that it missed no writes.
+ */
 export function missesWritesMs(snapshot: CassandraSnapshot, node: Node): number | null {
   const hostId = placeIn(snapshot, node.member)?.told.hostId;
   const agesMs = snapshot.nodes.flatMap(({ readings: { hints } }) =>
@@ -28,8 +35,9 @@ export function missesWritesMs(snapshot: CassandraSnapshot, node: Node): number 
 }
 
 /**
- * Also by what its own disk tells, which only a recovery asks: where nobody wrote in the first hours, the others keep nothing for it. A start that
- * failed since makes it seem shorter.
+ * Returns a lower bound for the node's downtime, from the age of its hints and the last write to its disk (read only
+ * during a recovery). The disk is needed because no hints exist if there were no writes during the hint window. A
+ * failed start attempt makes the downtime appear shorter.
  */
 function awayAtLeastMs(snapshot: CassandraSnapshot, node: Node): number {
   const { storage } = node.readings;
@@ -40,12 +48,15 @@ function awayAtLeastMs(snapshot: CassandraSnapshot, node: Node): number {
 interface TooLong {
   readonly member: string;
   readonly awayMs: number;
-  /** The one that forgets its deletions first. */
+  /** The table with the shortest `gc_grace_seconds`. */
   readonly table: string;
   readonly graceMs: number;
 }
 
-/** Null where no table with copies has forgotten a deletion that the node may have missed. */
+/**
+ * Returns details if the node has been down longer than `gc_grace_seconds` of a replicated table, so it may have missed
+ * deletions whose tombstones are purged. Otherwise returns null.
+ */
 export function awayTooLong(snapshot: CassandraSnapshot, node: Node): TooLong | null {
   const [first] = judgedTables(snapshot).toSorted((one, other) => one.graceMs - other.graceMs);
   const awayMs = awayAtLeastMs(snapshot, node);
@@ -53,7 +64,7 @@ export function awayTooLong(snapshot: CassandraSnapshot, node: Node): TooLong | 
   return { member: node.member, awayMs, table: `${first.keyspace}.${first.table}`, graceMs: first.graceMs };
 }
 
-/** Some node that serves has run for so long. */
+/** Returns true if at least one serving node has been running for `spanMs` or longer. */
 export function hasServedFor({ nodes }: CassandraSnapshot, spanMs: number): boolean {
   return nodes
     .filter(isServing)

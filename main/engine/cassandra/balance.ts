@@ -8,10 +8,10 @@ import { loadOf, requestRate } from "./members";
 import { ownedShares } from "./ring";
 import { noRing, placeIn, type CassandraSnapshot, type Node } from "./snapshot";
 
-/** Tokens that a node chose by itself differ by about so much with sixteen of them. */
+/** With 16 automatically chosen tokens per node, ownership normally varies by about this factor. */
 const shareTolerance = 1.25;
 const loadTolerance = 1.5;
-/** Below this the size of Cassandra's own tables decides. */
+/** Below this size, Cassandra's system tables dominate a node's load, so imbalance is not reported. */
 const littleDataBytes = 1 << 30;
 
 export function cassandraBalance(snapshot: CassandraSnapshot): readonly Balance[] {
@@ -26,7 +26,10 @@ export function cassandraBalance(snapshot: CassandraSnapshot): readonly Balance[
   ];
 }
 
-/** Each data centre has its own number of nodes and copies, so a node is held against those of its own; the most uneven one tells. */
+/**
+ * Compares each node only with the nodes in its own data centre, because node counts and replication factors differ
+ * between data centres. Reports the most uneven data centre.
+ */
 function withinCentres({ nodes, places }: CassandraSnapshot, among: (some: readonly Node[]) => Balance): Balance {
   const centres = new Map(places.map(({ node, told }) => [node, told.dataCentre]));
   const racks = new Map(places.map(({ name, told }) => [name, `${told.dataCentre} ${told.rack}`]));
@@ -40,13 +43,16 @@ function withinCentres({ nodes, places }: CassandraSnapshot, among: (some: reado
   const [worst = all] = [...new Set(nodes.map((node) => centres.get(node)))]
     .map((centre) => among(nodes.filter((node) => centres.get(node) === centre)))
     .sort((one, other) => (numberOf(other.skew) ?? 0) - (numberOf(one.skew) ?? 0));
-  // The mean over several data centres is no limit for any of them.
+  // A mean across several data centres gives no valid limits for any single one.
   const mean = computeLimits(all)?.mean;
   const hasSeveral = worst.shares.length < shares.length && mean !== undefined;
   return { ...worst, shares, ...(hasSeveral && { limits: { mean, low: null, high: null } }) };
 }
 
-/** Of the keyspace with most copies, which decides how much a node has to hold. */
+/**
+ * Assesses ring ownership for the keyspace with the most replicas, because that keyspace determines how much data a
+ * node stores.
+ */
 function ownershipBalance(snapshot: CassandraSnapshot): Balance {
   const { ring, places, keyspaces } = snapshot;
   const [widest] = keyspaces

@@ -2,18 +2,24 @@ import { sentence } from "../../../contract/i18n/message";
 import { NotThere, type Probe } from "../../probe/probe";
 import type { CassandraSite } from "./settings";
 
-/** The moment at which a table was cleaned up last, as the node's log writes it: its texts sort as the moments do. By `keyspace.table`. */
+/**
+ * The time of each table's last cleanup, keyed by `keyspace.table`. The values are log timestamps, which sort
+ * chronologically as strings.
+ */
 export type Cleanups = ReadonlyMap<string, string>;
 
 /**
- * The log goes on in a new file when it is large enough, and the old one is packed: what was written there within a day, as long as a cleanup may
- * take, is read too. After the new one, so that no line slips from the one to the other unseen. gzip unpacks logback's zip files as well.
+ * Reads `system.log` and the logs rotated within the last day, because a cleanup can take that long. Rotated logs are
+ * read last so that a rotation in between cannot hide a line. gzip can also decompress logback's zip files.
  */
 const script = `[ -r "$1/system.log" ] || { echo closed; exit; }
 { cat "$1/system.log"; find "$1" -maxdepth 1 -name 'system.log?*' -mtime -1 -exec gzip -cdf {} +; } |
  grep -E '(Finished Cleanup|No sstables to CLEANUP) for '`;
 
-/** No table tells of a cleanup that is over (4.1, 5.0), its log alone does. A log may be large, so only a recovery asks. */
+/**
+ * Reads finished cleanups from the log, because no system table records them (4.1, 5.0). The log can be large, so this
+ * probe runs only for recoveries.
+ */
 export function cleanupsProbe({ member, settings: { logDirectory } }: CassandraSite): Probe<Cleanups> {
   return {
     ask: { kind: "run", command: { argv: ["/bin/sh", "-c", script, "sh", logDirectory] } },

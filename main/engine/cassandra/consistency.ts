@@ -31,7 +31,7 @@ export function cassandraConsistency(snapshot: CassandraSnapshot): Consistency {
   };
 }
 
-/** Whom this node does not hear, by names. */
+/** Returns the names of the peers that this node sees as down. */
 function downFor({ places }: CassandraSnapshot, node: Node): Figure {
   return figureOf(node.readings.gossip, "text", () => {
     const seen = places
@@ -77,7 +77,10 @@ function nodeTable(snapshot: CassandraSnapshot): FactTable {
   });
 }
 
-/** How many copies, and what each node keeps: "Owns (effective)" of `nodetool status KEYSPACE`. */
+/**
+ * Builds a table of each keyspace's replication factor and per-node ownership, like "Owns (effective)" in `nodetool
+ * status KEYSPACE`.
+ */
 function keyspaceTable(snapshot: CassandraSnapshot): FactTable {
   const { keyspaces } = snapshot;
   const evidence = evidenceOf(snapshot, (readings) => readings.keyspaces);
@@ -145,7 +148,7 @@ function hintTable(snapshot: CassandraSnapshot): FactTable {
   });
 }
 
-/** What `nodetool compactionstats` lists. */
+/** Builds a table of the running compactions, like `nodetool compactionstats`. */
 function compactionTable(snapshot: CassandraSnapshot): FactTable {
   const { nodes } = snapshot;
   return factTable({

@@ -31,8 +31,8 @@ const wantedKeys = {
 };
 
 /**
- * The first of the directories that has a configuration, and of the programs that is there. Of the configuration only lines that are asked
- * for leave the host: it holds the passwords of key stores.
+ * Finds the first configuration file and the first nodetool that exist among the candidate paths. Only the required
+ * settings leave the host, because the file contains keystore passwords.
  */
 const configureScript = `
 for file; do
@@ -120,7 +120,8 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
       return {
         members: [
           {
-            // By identities, and by addresses for those that do not answer now.
+            // Identify the cluster by host IDs, and also by addresses so that nodes that are not responding can be
+            // matched.
             clusterKeys: [own, ...others].flatMap(({ hostId, address }) => [hostId, address]),
             clusterName: own.clusterName,
             member: { node: access.node, settings: { ...site.settings, address: own.address } },
@@ -131,7 +132,7 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
       };
     });
   } catch (error) {
-    // It belongs to the cluster though it does not answer now; whom it was told to look for first tells to which.
+    // The node is not responding but is still a member. Its seed addresses identify its cluster.
     const port = configured.setting("storage_port") ?? "7000";
     const seeds = configured.seeds.map((seed) => (/:\d+$/.test(seed) ? seed : `${seed}:${port}`));
     return {
@@ -153,7 +154,10 @@ function namesOf(...addresses: readonly string[]): readonly string[] {
   return [...new Set(hosts)].filter((host) => host !== "" && !isLoopback(host));
 }
 
-/** Where its configuration and its tools may lie: what it was started with first, then where packages put them. */
+/**
+ * Lists possible paths of the configuration file and tools: first those from the process's command line, then the
+ * package defaults.
+ */
 function candidates(process: HostProcess): readonly string[] {
   const named = findSystemProperty(process, "cassandra.config")?.replace(/^file:(?:\/\/)?/, "");
   const classPath = listClassPath(process).map((path) => resolvePath(process, path));
@@ -211,7 +215,10 @@ function settingsOf(ask: DiscoveryAsk, process: HostProcess, configured: Configu
   };
 }
 
-/** One that names no address listens on the host's own, and one that names all of them is reached by loopback. */
+/**
+ * Returns the address to connect to: the host's own address if `rpc_address` is not set, and loopback if the node
+ * listens on all interfaces.
+ */
 function dialled(address: string | null, own: string): string {
   if (address === null) return own;
   if (address === "0.0.0.0" || address === "localhost") return "127.0.0.1";

@@ -1,7 +1,10 @@
 import type { Drawing } from "../../../contract/model/topology";
 import type { CassandraSnapshot, Node } from "./snapshot";
 
-/** By data centre. A node that tells nothing stands where the others have it in the ring. */
+/**
+ * Groups the nodes by data centre. An unresponsive node is placed in the data centre that the other nodes report for
+ * it.
+ */
 export function cassandraDrawing({ nodes, ring }: CassandraSnapshot): Drawing {
   const inRing = new Map(ring?.nodes.map(({ address, dataCentre }) => [address, dataCentre]));
   const centreOf = ({ local, address }: Node): string | undefined =>

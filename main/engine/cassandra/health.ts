@@ -17,7 +17,7 @@ import { isProvenAway, isServing, servedKeyspaces, type CassandraSnapshot, type 
 type Rule = HealthRule<CassandraSnapshot>;
 
 const cluster: Subject = { kind: "cluster" };
-/** Cassandra's own default of `max_hint_window`, where a node does not tell it. */
+/** Cassandra's default `max_hint_window`, used if no node reports the setting. */
 const standardHintWindowMs = 3 * 3_600_000;
 
 const names = (nodes: readonly Node[]): string => nodes.map(({ member }) => member).join(", ");
@@ -69,7 +69,8 @@ export const cassandraHealth: readonly Rule[] = [
             quorumsOf(keyspace.replication).flatMap((level): readonly DoubtfulDetection[] => {
               const seen = keyspace.replicas.length === 0 ? 0 : refusedShare(snapshot, keyspace, level);
               const unknown = listUnknownDataCentres(snapshot, keyspace);
-              // Starting a node does not help there; DataCentreUnknown gives the right advice.
+              // Starting a node does not help if a data centre is unknown. The DataCentreUnknown finding gives the
+              // right advice for that case.
               if (seen === 0 || (level.dataCentre === null ? unknown.length > 0 : unknown.includes(level.dataCentre)))
                 return [];
               const proven = provenRefusedShare(snapshot, keyspace, level);
@@ -112,7 +113,8 @@ export const cassandraHealth: readonly Rule[] = [
       return [{ subject: cluster, facts: { sides }, evidence: lookedAt(snapshot) }];
     },
   },
-  // It takes reads and writes by itself, and every node answers for itself that all is well.
+  // A node that has formed its own ring accepts reads and writes separately, while every node reports itself as
+  // healthy.
   each("cassandra/RingOfItsOwn", "critical", (node, { nodes }) => {
     const others = nodes.filter((one) => one.member !== node.member && isServing(one));
     if (!isServing(node) || others.length === 0 || node.readings.peers.kind !== "value") return null;
@@ -174,7 +176,8 @@ export const cassandraHealth: readonly Rule[] = [
         readings.repairs,
         readings.options,
         readings.liveness,
-        // JMX that is closed to this desktop is told with its figures; one that falls silent may hide a full heap.
+        // Inaccessible JMX is already shown with the JMX metrics. A JMX timeout is reported here, because it may hide a
+        // full heap.
         ...(readings.jvm.kind === "failed" && isSilence(readings.jvm.reason) ? [readings.jvm] : []),
       ],
     })),
@@ -191,7 +194,7 @@ export const cassandraHealth: readonly Rule[] = [
           evidence: [],
         })),
   }),
-  // A change of the schema takes a moment to reach all, so two looks must differ.
+  // A schema change takes time to propagate, so report a disagreement only if it appears in two consecutive polls.
   whereAnswersDiffer("cassandra/SchemasDiffer", "degraded", ({ nodes }) => {
     const told = nodes.flatMap(({ member, local, previous }) => {
       const before = previous?.local;

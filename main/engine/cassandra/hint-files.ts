@@ -5,8 +5,8 @@ import type { Hints } from "./answers";
 import type { CassandraSite } from "./settings";
 
 /**
- * The hints that a node keeps, by the names of their files. `system_views.pending_hints` leaves out the file that is being written (4.1, 5.0), and
- * for a node that stays down that is mostly the only one.
+ * Reads a node's pending hints from the names of its hint files. `system_views.pending_hints` omits the file currently
+ * being written (4.1, 5.0), which is usually the only file for a node that stays down.
  */
 export function hintFilesProbe({ member, settings: { hintsDirectory } }: CassandraSite): Probe<readonly Hints[]> {
   const directory = quote([hintsDirectory]);
@@ -22,7 +22,7 @@ export function hintFilesProbe({ member, settings: { hintsDirectory } }: Cassand
 }
 
 /**
- * For whom, since when in milliseconds, and the version of the format:
+ * Parses hint file names. Each contains the target's host ID, the creation time in milliseconds and the format version:
  * ```
  * d0d85b35-069b-4d41-a708-c1f5598e001f-1798064367780-2.hints
  * end

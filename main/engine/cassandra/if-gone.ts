@@ -4,7 +4,10 @@ import { countedReplicas, levelText, quorumsOf, sidesOf } from "./availability";
 import { neededNodes } from "./ring";
 import { isServing, servedKeyspaces, type CassandraSnapshot, type Node } from "./snapshot";
 
-/** By the level that most clients use: a majority of the copies. What is refused already is told as a finding. */
+/**
+ * Assesses the impact of losing each node at quorum consistency, which most clients use. Rows that are already
+ * unavailable are reported as a finding instead.
+ */
 export function cassandraIfGone(snapshot: CassandraSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const [side] = sidesOf(snapshot);
   const endedPlaces = new Set(

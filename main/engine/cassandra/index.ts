@@ -26,7 +26,10 @@ import { cassandraIfGone } from "./if-gone";
 import { cassandraTolerance } from "./tolerance";
 import { cassandraVersions } from "./versions";
 
-/** Cassandra 4.1 and 5.0, by the system and virtual tables of every node, and by JMX for what they do not tell. */
+/**
+ * The engine for Cassandra 4.1 and 5.0. It reads each node's system and virtual tables, and uses JMX for values that
+ * those tables lack.
+ */
 export const cassandra = defineEngine({
   id: "cassandra",
   settings: cassandraSettings,

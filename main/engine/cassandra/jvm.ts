@@ -5,16 +5,19 @@ import { dialAddress } from "../shared/control/container";
 import { controlOf } from "../shared/service-control";
 import type { CassandraSite } from "./settings";
 
-/** What no table tells (4.1, 5.0), and JMX does. */
+/** JVM and compaction statistics that are read over JMX, because no virtual table provides them (4.1, 5.0). */
 export interface Jvm {
   readonly uptimeMs: number;
-  /** In use now, garbage included; 0 to 1. */
+  /** The fraction of the heap in use (0 to 1), including garbage. */
   readonly heapShare: number;
-  /** What its last collection left in the old generation; null before the first, and where the collector has no such generation. */
+  /**
+   * The fraction of the old generation still in use after its last collection. Null before the first collection, or if
+   * the collector has no old generation.
+   */
   readonly keptShare: number | null;
-  /** For so long garbage collection has stopped it since it started. */
+  /** The total garbage collection pause time since the JVM started. */
   readonly pausedMs: number;
-  /** `pending tasks` of `nodetool compactionstats`. */
+  /** The `pending tasks` value of `nodetool compactionstats`. */
   readonly pendingCompactions: number;
 }
 
@@ -60,7 +63,8 @@ function parseJvm(text: string, member: string): Jvm {
     all("Value"),
     all("Usage"),
   ];
-  // The cycles of ZGC and Shenandoah run beside the work; their pauses have a bean of their own.
+  // Exclude the cycle beans of ZGC and Shenandoah, because those cycles run concurrently. Their pauses are reported by
+  // a separate bean.
   const pauses = all("CollectionTime").filter((one) => !one.text("name").includes("Cycles"));
   const heapShare = memory === undefined ? null : shareOf(memory, "HeapMemoryUsage");
   if (runtime === undefined || compaction === undefined || heapShare === null || pauses.length === 0)
@@ -79,13 +83,18 @@ function shareOf(bean: JsonObject, attribute: string): number | null {
   return usage === null || usage.number("max") <= 0 ? null : usage.count("used") / usage.number("max");
 }
 
-/** G1 also frees old regions without counting it as their collection, so what is in use now may be less. */
+/**
+ * Returns the old generation's usage after garbage collection. Uses the current usage if it is lower, because G1 also
+ * frees old regions without counting an old collection.
+ */
 function keptShareOf(pool: JsonObject): number | null {
   const [now, collected] = [shareOf(pool, "Usage"), shareOf(pool, "CollectionUsage")];
   return now === null || collected === null || collected === 0 ? null : Math.min(now, collected);
 }
 
-/** The part of the time between two readings for which it stood still, by its own clock; null where they are not of one process. */
+/**
+ * Returns the fraction of JVM uptime spent in GC pauses between two readings, or null if the JVM restarted in between.
+ */
 export function pausedShare(before: Reading<Jvm> | undefined, now: Reading<Jvm>): number | null {
   if (before?.kind !== "value" || now.kind !== "value") return null;
   const [pausedMs, spanMs] = [now.value.pausedMs - before.value.pausedMs, now.value.uptimeMs - before.value.uptimeMs];

@@ -5,10 +5,10 @@ import { hostTimeBy } from "../shared/log-time";
 import type { cassandraSettings } from "./settings";
 
 /**
+ * Cassandra's log sources and patterns. Timestamps are in the host's local time, without a time zone:
  * ```
- * INFO  [GossipTasks:1] 2026-12-17T16:47:41,748 Gossiper.java:1352 - InetAddress /10.0.0.33:7000 is now DOWN
+ * INFO [GossipTasks:1] 2026-12-17T16:47:41,748 Gossiper.java:1352 - InetAddress /10.0.0.33:7000 is now DOWN
  * ```
- * The time is the host's own, without a zone.
  */
 export const cassandraLogs: EngineLogs<typeof cassandraSettings> = {
   sources: ({ settings: { logDirectory, control } }) => [

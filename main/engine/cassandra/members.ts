@@ -7,7 +7,7 @@ import { notableRise } from "../shared/notable-rise";
 import { pausedShare } from "./jvm";
 import { noRing, type CassandraSnapshot, type Node } from "./snapshot";
 
-/** One entry a node, with the figures of the members table. */
+/** Returns one entry per node, with the metrics shown in the members table. */
 export function cassandraMembers(snapshot: CassandraSnapshot): readonly EngineMember[] {
   return snapshot.nodes.map((node) => ({
     member: node.member,
@@ -109,7 +109,7 @@ function jvmFigures({ readings: { jvm }, previous }: Node): readonly NamedFigure
   ];
 }
 
-/** Bytes of data on its disk, as it tells the others. */
+/** Returns the size of the node's data on disk in bytes, as the node reports it through gossip. */
 export function loadOf({ readings: { gossip }, address }: Node): Figure {
   return figureOf(
     gossip,

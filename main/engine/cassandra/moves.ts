@@ -2,7 +2,7 @@ import { levelsOf, levelText, spareAt } from "./availability";
 import { replicasOf, ringOf } from "./ring";
 import { servedKeyspaces, type CassandraSnapshot, type Place } from "./snapshot";
 
-/** The ring as it will be without a node: everything that is worked out for a ring can be asked of it. */
+/** Returns a snapshot of the ring without the given node. All ring calculations can be run on the result. */
 export function withoutPlace(snapshot: CassandraSnapshot, place: Place): CassandraSnapshot {
   const ring = snapshot.ring === null ? null : ringOf(snapshot.ring.nodes.filter((node) => node !== place.told));
   return {
@@ -17,17 +17,20 @@ export function withoutPlace(snapshot: CassandraSnapshot, place: Place): Cassand
   };
 }
 
-/** What is copied when a node leaves its place in the ring, as far as that can be told beforehand. */
+/** An estimate of the data that is streamed when a node leaves the ring. */
 export interface Moves {
-  /** Ranges that get a copy on another node, counted once for each keyspace. */
+  /** The number of token ranges that get a new replica, counted once per keyspace. */
   readonly rangeCount: number;
-  /** By how much each node grows, the most first; null where nobody tells how much the leaving node keeps. */
+  /** The bytes that each node receives, largest first. `bytes` is null if the load of the leaving node is unknown. */
   readonly receivers: readonly { readonly name: string; readonly bytes: number | null }[];
-  /** Of all receivers together. */
+  /** The total bytes streamed to all receivers. */
   readonly bytes: number | null;
 }
 
-/** Every copy that the node keeps is made on the next node of the ring that has none yet. `after` is the ring without it. */
+/**
+ * Estimates the streaming caused by a node leaving. Each of its replicas moves to the next node in the ring that does
+ * not have one yet. `after` is the ring without the node.
+ */
 export function movesFrom(snapshot: CassandraSnapshot, place: Place, after: CassandraSnapshot): Moves {
   const leaving = snapshot.places.indexOf(place);
   const gained = after.places.map(() => 0);
@@ -36,7 +39,7 @@ export function movesFrom(snapshot: CassandraSnapshot, place: Place, after: Cass
     const later = after.keyspaces[index]?.replicas ?? [];
     let next = 0;
     snapshot.ring?.ranges.forEach(({ token, share }, at) => {
-      // Its own ranges go to whoever has the next token; after the last one that is the first.
+      // The leaving node's own ranges go to the owner of the next token, wrapping around after the last token.
       while (next < later.length && (after.ring?.ranges[next]?.token ?? token) < token) next += 1;
       const before = replicas[at] ?? [];
       if (!before.includes(leaving)) return;
@@ -61,7 +64,7 @@ export function movesFrom(snapshot: CassandraSnapshot, place: Place, after: Cass
   };
 }
 
-/** What a node keeps on its disk, as it last told the others; also of one that is dead. */
+/** Returns the node's data size as last reported through gossip. This also works for a dead node. */
 export function loadToldOf({ nodes }: CassandraSnapshot, { told }: Place): number | null {
   for (const { gossip } of nodes.map(({ readings }) => readings)) {
     const heard = gossip.kind === "value" ? gossip.value.find(({ address }) => address === told.address) : undefined;
@@ -70,7 +73,10 @@ export function loadToldOf({ nodes }: CassandraSnapshot, { told }: Place): numbe
   return null;
 }
 
-/** Levels of each keyspace at which fewer nodes may fail once the ring is another one: `shop QUORUM: 1 → 0`. */
+/**
+ * Lists the keyspaces and consistency levels that tolerate fewer node failures after the ring change, for example `shop
+ * QUORUM: 1 → 0`.
+ */
 export function levelsWeakened(before: CassandraSnapshot, after: CassandraSnapshot): readonly string[] {
   const later = new Map(after.keyspaces.map((keyspace) => [keyspace.name, keyspace]));
   return servedKeyspaces(before).flatMap((keyspace) => {

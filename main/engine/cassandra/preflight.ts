@@ -2,7 +2,10 @@ import { sentence } from "../../../contract/i18n/message";
 import type { PreflightSupport } from "../shared/preflight";
 import { isServing, type CassandraSnapshot, type Place } from "./snapshot";
 
-/** Each simulation builds a snapshot of the whole ring. One more than the check plans, so that it reports the cut. */
+/**
+ * Limits the simulations, because each builds a snapshot of the whole ring. The limit is one above the preflight
+ * check's own, so that the check reports the truncation.
+ */
 const maxSimulated = 41;
 
 export const cassandraPreflight: PreflightSupport<CassandraSnapshot> = {
@@ -13,7 +16,7 @@ export const cassandraPreflight: PreflightSupport<CassandraSnapshot> = {
       .slice(0, maxSimulated)
       .map(({ member }) => {
         const killed = simulator.kill([member]);
-        // Gossip has marked the node down on every other node.
+        // Simulate that gossip has marked the node down on every other node.
         const places = killed.places.map((place): Place =>
           place.node?.member === member
             ? { ...place, state: "down", heardBy: [], missedBy: killed.nodes.filter(isServing) }

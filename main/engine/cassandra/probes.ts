@@ -70,8 +70,8 @@ const rarelyMs = 300_000;
 const historyReaders = 3;
 
 /**
- * The rows of the history lie spread over the cluster: whichever node is asked, all have to read, and the answer is the same. So only the first
- * living nodes of each data centre are, by their addresses.
+ * Returns true for the first few live nodes of each data centre, ordered by address. The repair history is a
+ * distributed table, so every query loads all nodes and returns the same result.
  */
 function isAmongFirst({ local, peers, outbound }: Readings<CassandraProbes>): boolean {
   if (local.kind !== "value") return false;
@@ -130,7 +130,7 @@ export function cassandraProbes(site: CassandraSite): CassandraProbes {
         parseRepairHistory,
         rarelyMs,
       ),
-      // Half a kilobyte for each subrange that was repaired within thirty days.
+      // The history holds about 500 bytes for each subrange repaired in the last 30 days.
       maxBytes: 32 << 20,
       deadlineMs: 15_000,
       asked: "in-cycles",

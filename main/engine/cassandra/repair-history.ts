@@ -2,12 +2,12 @@ import { parseJsonObject } from "../../probe/parse/json";
 import { spanOf, type TokenSpan } from "./subranges";
 
 /**
- * For each `keyspace.table`, since when every row was repaired; null while a part of its ring never was. The key `keyspace.table DC` also
- * counts repairs limited to that data centre (`nodetool repair -local`).
+ * For each `keyspace.table`, the time since which every row has been repaired, or null if part of the ring was never
+ * repaired. The key `keyspace.table DC` also counts repairs limited to that data centre (`nodetool repair -local`).
  */
 export type RepairHistory = ReadonlyMap<string, number | null>;
 
-/** For so long Cassandra keeps a repair in its history. */
+/** How long Cassandra keeps entries in its repair history. */
 export const historyMs = 30 * 24 * 3_600_000;
 
 interface Repaired {
@@ -26,13 +26,13 @@ export function parseRepairHistory(text: string): RepairHistory {
   const byTable = new Map<string, Repaired[]>();
   for (const row of parseJsonObject(what, `{"rows":${text}}`).objects("rows")) {
     const keyspace = row.textOrNull("keyspace_name");
-    // What was written when it began is forgotten before what was written at its end.
+    // Skip partly expired rows: the columns written at the start of a repair expire before those written at its end.
     if (keyspace === null) continue;
     const options = row.object("options");
     const isPart = (options.textOrNull("hosts") ?? "") !== "";
     const dataCentre = options.textOrNull("dataCenters") ?? "";
     if (isPart || (options.textOrNull("previewKind") ?? "NONE") !== "NONE") continue;
-    // The one passes over nodes that are down, the other compares no rows.
+    // Skip forced repairs, which ignore down nodes, and Paxos-only repairs, which compare no rows.
     if (["forceRepair", "paxosOnly"].some((name) => options.textOrNull(name) === "true")) continue;
     const startedAt = Date.parse((row.textOrNull("started_at") ?? "").replace(" ", "T"));
     const ranges = row.texts("successful_ranges").map(spanOf);
@@ -49,13 +49,17 @@ export function parseRepairHistory(text: string): RepairHistory {
   return new Map([...byTable].map(([key, repairs]) => [key, wholeSince([...repairs, ...listUnlimited(key)])]));
 }
 
-/** The newest repairs are laid over the ring first; the one that fills its last gap tells. */
+/**
+ * Returns the time since which the whole ring has been repaired, or null. Applies the repairs newest first and returns
+ * the start time of the repair that closes the last gap.
+ */
 export function wholeSince(repairs: readonly Repaired[]): number | null {
   const bounds = [...new Set(repairs.flatMap(({ ranges }) => ranges.flatMap(({ from, to }) => [from, to])))].sort(
     (one, other) => (one < other ? -1 : 1),
   );
   const placeOf = new Map(bounds.map((bound, place) => [bound, place]));
-  // Piece `n` lies between bound `n` and the next; `next` leads to the first piece from there on that is still open.
+  // Segment `n` lies between bound `n` and the following bound. `next` points to the first uncovered segment at or
+  // after each index.
   const next = bounds.map((_, place) => place);
   next.push(bounds.length);
   const openFrom = (place: number): number => {

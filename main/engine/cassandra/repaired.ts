@@ -4,7 +4,9 @@ import { wholeSince } from "./repair-history";
 import { copiesOf } from "./ring";
 import type { CassandraSnapshot, Node } from "./snapshot";
 
-/** Tables of which a copy may miss a deletion. */
+/**
+ * Lists the tables in which a replica could miss a deletion: replicated user tables with a non-zero `gc_grace_seconds`.
+ */
 export function judgedTables({ tables, keyspaces }: CassandraSnapshot): readonly Table[] {
   const copied = new Set(
     keyspaces.filter(({ isOwn, replication }) => !isOwn && copiesOf(replication) > 1).map(({ name }) => name),
@@ -12,7 +14,10 @@ export function judgedTables({ tables, keyspaces }: CassandraSnapshot): readonly
   return tables.filter(({ keyspace, graceMs }) => copied.has(keyspace) && graceMs > 0);
 }
 
-/** Since when every row of a table was repaired; null for never, a sentence where it cannot be told. */
+/**
+ * Returns the time since which every row of the table has been repaired, null if it was never repaired, or a message if
+ * the time is unknown.
+ */
 export function lastRepaired(snapshot: CassandraSnapshot, table: Table): number | null | Sentence {
   const [history] = snapshot.nodes.flatMap(({ readings: { repairHistory } }) =>
     repairHistory.kind === "value" ? [repairHistory.value] : [],
@@ -26,22 +31,25 @@ export function lastRepaired(snapshot: CassandraSnapshot, table: Table): number 
       .map(({ told }) => told.dataCentre)
       .filter((name) => replication?.kind !== "by-data-centre" || (replication.copies.get(name) ?? 0) > 0),
   );
-  // A repair within one data centre is complete if all replicas are there.
+  // A repair limited to one data centre is complete if all replicas are in that data centre.
   const old = (others.length === 0 ? history.get(`${key} ${dataCentre ?? ""}`) : null) ?? history.get(key) ?? null;
   return old === null || recent === null ? (old ?? recent) : Math.max(old, recent);
 }
 
-/** Those begun from this node that brought all copies of their ranges together. */
+/** Lists the successful repairs that this node coordinated and that covered all replicas of their ranges. */
 export function goodRepairs({ readings: { repairs } }: Node, keyspace: string): readonly Repair[] {
   return repairs.kind === "value"
     ? repairs.value.filter((one) => one.isWhole && one.hasSucceeded && one.keyspace === keyspace)
     : [];
 }
 
-/** The tables of a keyspace mostly had the same repairs, which are laid over the ring once. */
+/** Caches the ring coverage per set of repairs, because the tables of a keyspace usually share the same repairs. */
 const known = new WeakMap<CassandraSnapshot, Map<string, number | null>>();
 
-/** By what the nodes tell of the repairs begun from them, which is read more often than the history. */
+/**
+ * Computes the last repair time from the nodes' own repair records, which are polled more often than the repair
+ * history.
+ */
 function repairedLately(snapshot: CassandraSnapshot, { keyspace, table }: Table): number | null {
   const repairs = snapshot.nodes.flatMap((node) => goodRepairs(node, keyspace));
   const isOwn = repairs.map(({ tables }) => tables.includes(table));

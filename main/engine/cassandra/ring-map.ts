@@ -4,12 +4,15 @@ import { loadToldOf } from "./moves";
 import { copiesOf, ownedShares, type Ring } from "./ring";
 import { servedKeyspaces, type CassandraSnapshot, type Place, type Spread } from "./snapshot";
 
-/** The ring is drawn in ten thousand parts. */
+/** The number of slots into which the ring is divided for drawing. */
 const parts = 10_000;
-/** More ranges than this are thinner than a line; each node's are then laid side by side. */
+/** Above this count the ranges are too thin to draw, so each node's ranges are merged into one segment. */
 const mostRanges = 360;
 
-/** Who owns which part of the ring first, and how much of the data would move when a node joins, leaves or is replaced. */
+/**
+ * Builds the map of primary token ownership, with previews of how much data would move if a node joined, left or was
+ * replaced.
+ */
 export function ringMap(snapshot: CassandraSnapshot, ring: Ring): SlotMap {
   const { places, nodes } = snapshot;
   return {
@@ -31,7 +34,7 @@ type Ranges = SlotMap["owners"][number]["ranges"];
 
 function drawn({ nodes, ranges }: Ring): readonly Ranges[] {
   const owned: Ranges[] = nodes.map(() => []);
-  // The turn begins at the highest token, where the first range does.
+  // The drawing starts at the highest token, where the first range begins.
   let from = 0;
   for (const { owner, share } of ranges) {
     const to = from + share * parts;
@@ -53,9 +56,9 @@ function folded({ nodes, ranges }: Ring): readonly Ranges[] {
   });
 }
 
-/** Nodes that share some copies of a keyspace among them: a data centre, or the whole ring. */
+/** The nodes across which a keyspace's replicas are distributed: one data centre or the whole ring. */
 interface Sharers {
-  /** `shop`, or `shop (dc1)` where it lies in several. */
+  /** The keyspace name, such as `shop`, or `shop (dc1)` if the keyspace spans several data centres. */
   readonly keyspace: string;
   readonly places: readonly Place[];
   readonly copies: number;
@@ -74,7 +77,9 @@ function sharersOf({ places }: CassandraSnapshot, { name, replication }: Spread)
 
 type Preview = SlotMap["whatIf"][number];
 
-/** Its tokens are chosen when it joins, so it is taken to get an even share. */
+/**
+ * Previews adding a node. Assumes that the node gets an even share, because its tokens are chosen only when it joins.
+ */
 function joining(snapshot: CassandraSnapshot, ring: Ring, { keyspace, places, copies }: Sharers): Preview {
   const nodes = places.length + 1;
   const share = Math.min(copies, nodes) / nodes;
@@ -88,8 +93,9 @@ function joining(snapshot: CassandraSnapshot, ring: Ring, { keyspace, places, co
 }
 
 /**
- * Of the keyspace with most copies. Every copy that a node keeps is made anew, be it on the others when it leaves or on the one that replaces it;
- * where all have all rows already, nobody could take over.
+ * Previews topology changes for the keyspace with the most replicas. All of a departing node's replicas are streamed
+ * again, to the other nodes or to its replacement. If every node already holds all rows, only a replacement is
+ * previewed.
  */
 function whatIf(snapshot: CassandraSnapshot, ring: Ring): SlotMap["whatIf"] {
   const [widest] = servedKeyspaces(snapshot)

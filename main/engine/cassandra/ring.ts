@@ -1,25 +1,25 @@
-/** Who has which token of Murmur3's ring; two nodes never share one. */
+/** A node and the tokens that it owns in the Murmur3 ring. No two nodes share a token. */
 export interface RingNode {
   readonly hostId: string;
-  /** `address:port` by which the other nodes know it. */
+  /** The `address:port` by which the other nodes identify this node. */
   readonly address: string;
   readonly dataCentre: string;
   readonly rack: string;
-  /** As decimal text, the way a node tells them. */
+  /** The tokens as decimal strings, as Cassandra reports them. */
   readonly tokens: readonly string[];
 }
 
-/** What lies after the token before and up to `token` belongs to `owner`, an index into the ring's nodes. */
+/** The range from the previous token (exclusive) to `token` (inclusive). `owner` is an index into the ring's nodes. */
 export interface TokenRange {
   readonly token: bigint;
   readonly owner: number;
-  /** Part of the whole ring, 0 to 1. */
+  /** The range's fraction of the whole ring, from 0 to 1. */
   readonly share: number;
 }
 
 export interface Ring {
   readonly nodes: readonly RingNode[];
-  /** In the order of their tokens. */
+  /** The token ranges, sorted by token. */
   readonly ranges: readonly TokenRange[];
 }
 
@@ -40,11 +40,11 @@ export function ringOf(nodes: readonly RingNode[]): Ring {
   };
 }
 
-/** How many copies of a keyspace's rows there are, and where. */
+/** A keyspace's replication strategy and replication factors. */
 export type Replication =
   | { readonly kind: "simple"; readonly copies: number }
   | { readonly kind: "by-data-centre"; readonly copies: ReadonlyMap<string, number> }
-  /** Each node keeps its own. */
+  /** LocalStrategy: each node stores its own data, without replication. */
   | { readonly kind: "local" }
   | { readonly kind: "other"; readonly name: string };
 
@@ -54,7 +54,10 @@ export function copiesOf(replication: Replication): number {
   return [...replication.copies.values()].reduce((sum, copies) => sum + copies, 0);
 }
 
-/** For each range of the ring the nodes that keep a copy of it, the first owner first; empty where nobody can tell from here. */
+/**
+ * For each token range, the indexes of its replica nodes, with the primary owner first. Empty if the placement cannot
+ * be computed.
+ */
 export type Replicas = readonly (readonly number[])[];
 
 export function replicasOf(ring: Ring, replication: Replication): Replicas {
@@ -63,7 +66,7 @@ export function replicasOf(ring: Ring, replication: Replication): Replicas {
   return [];
 }
 
-/** The next nodes around the ring, whatever their rack: SimpleStrategy. */
+/** Implements SimpleStrategy: picks the next nodes around the ring, ignoring racks. */
 function nextNodes({ nodes, ranges }: Ring, from: number, copies: number): readonly number[] {
   const found = new Set<number>();
   const wanted = Math.min(copies, nodes.length);
@@ -73,8 +76,8 @@ function nextNodes({ nodes, ranges }: Ring, from: number, copies: number): reado
 }
 
 /**
- * NetworkTopologyStrategy (4.1, 5.0): around the ring, in each data centre the first node of each rack; a rack is used again only as often as
- * there are fewer racks than copies.
+ * Implements NetworkTopologyStrategy (4.1, 5.0): walks the ring and picks the first node of each rack in each data
+ * centre. Racks are reused only as far as there are more replicas than racks.
  */
 function placeByRacks({ nodes, ranges }: Ring, copies: ReadonlyMap<string, number>): Replicas {
   const centres = [...copies].map(([name, wanted]) => {
@@ -106,17 +109,17 @@ function placeByRacks({ nodes, ranges }: Ring, copies: ReadonlyMap<string, numbe
   });
 }
 
-/** What may fail before a read or write is refused somewhere on the ring. */
+/** How many failures the ring tolerates before some reads or writes become unavailable. */
 export interface Spare {
-  /** The fewest live copies of any range. */
+  /** The smallest number of live replicas of any range. */
   readonly has: number;
-  /** How many domains may fail, the worst ones first; -1 where copies are missing already. */
+  /** The number of failure domains that can fail in the worst case, or -1 if too few replicas are already live. */
   readonly tolerates: number;
 }
 
 /**
- * Each range by itself: the domains that hold most of its live copies are taken away until too few are left. The least of all ranges counts,
- * because whoever fails may be just the ones that hold it.
+ * Computes the worst-case failure margin. For each range, removes the domains with the most live replicas until too few
+ * remain. Returns the minimum over all ranges, because the failures may hit exactly the weakest range.
  */
 export function spareOf(
   replicas: Replicas,
@@ -147,8 +150,8 @@ export function spareOf(
 }
 
 /**
- * Nodes that hold a live copy of a range which would have fewer of them than are needed without it and the `ended` ones. Ranges that lack one
- * already need nobody.
+ * Finds the nodes whose loss, together with the `ended` nodes, would leave a range with fewer live replicas than
+ * required. Ranges that already have too few are ignored.
  */
 export function neededNodes(
   replicas: Replicas,
@@ -166,12 +169,14 @@ export function neededNodes(
   return needed;
 }
 
-/** The part of the ring, 0 to 1, for which `isSo` holds. */
+/** Returns the fraction of the ring (0 to 1) whose replicas satisfy `isSo`. */
 export function shareWhere(ring: Ring, replicas: Replicas, isSo: (nodes: readonly number[]) => boolean): number {
   return ring.ranges.reduce((sum, { share }, at) => (isSo(replicas[at] ?? []) ? sum + share : sum), 0);
 }
 
-/** Of each node the part of the ring that it keeps a copy of: what `nodetool status KEYSPACE` calls "Owns (effective)". */
+/**
+ * Returns the fraction of the ring that each node holds a replica of: "Owns (effective)" in `nodetool status KEYSPACE`.
+ */
 export function ownedShares(ring: Ring, replicas: Replicas): readonly number[] {
   const shares = ring.nodes.map(() => 0);
   ring.ranges.forEach(({ share }, at) => {

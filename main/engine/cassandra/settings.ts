@@ -2,27 +2,27 @@ import type { CqlCall } from "../../probe/probe";
 import type { SettingFields, Site } from "../engine";
 import { tlsOf, tlsSettings } from "../shared/tls";
 
-/** What is known of one node; discovery fills it in. */
+/** The settings of one Cassandra node, filled in by discovery. */
 export const cassandraSettings = {
-  /** Where it listens for clients, as seen from its own host. */
+  /** The address on which the node accepts clients, as seen from its own host. */
   host: { kind: "text", default: "127.0.0.1" },
   port: { kind: "number", default: 9042 },
   ...tlsSettings,
   user: { kind: "text", default: "" },
-  /** `address:port` at which the other nodes reach it; tells it apart while it does not answer. */
+  /** The `address:port` at which other nodes reach this node. Identifies the node while it is not responding. */
   address: { kind: "text", default: "" },
-  /** On its own loopback. */
+  /** The JMX port on the node's loopback interface. */
   jmxPort: { kind: "number", default: 7199 },
   configFile: { kind: "text", default: "" },
   dataDirectory: { kind: "text", default: "" },
-  /** Has what its configuration gives no place of its own, such as the commit log. */
+  /** The base directory for anything that has no directory of its own in the configuration, such as the commit log. */
   storageDirectory: { kind: "text", default: "" },
   hintsDirectory: { kind: "text", default: "/var/lib/cassandra/hints" },
   logDirectory: { kind: "text", default: "/var/log/cassandra" },
   account: { kind: "text", default: "cassandra" },
-  /** What starts and stops it, such as `systemd:cassandra.service`. */
+  /** How the node is started and stopped, such as `systemd:cassandra.service`. */
   control: { kind: "text", default: "" },
-  /** The program that recoveries drain and repair with; empty where there is none. */
+  /** The path of nodetool, which recoveries use to drain and repair. Empty if nodetool was not found. */
   nodetool: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 

@@ -13,7 +13,10 @@ import { hasBeaten, heardOf, viewsOf, type View } from "./views";
 
 type Probed = MemberReadings<typeof cassandraSettings, CassandraProbes>;
 
-/** What a node that answers says of itself. Only a `normal` one has its full part of the ring; a `withdrawn` one has stopped its gossip. */
+/**
+ * The state that a responding node reports for itself. Only a `normal` node owns its full share of the ring. A
+ * `withdrawn` node has stopped gossip.
+ */
 type Answering = "normal" | "joining" | "leaving" | "moving" | "left" | "withdrawn";
 
 export type Standing = { readonly kind: Answering } | NotServing;
@@ -29,46 +32,46 @@ export interface Node {
   readonly liveness: Probed["readings"]["liveness"];
   readonly local: Probed["readings"]["local"];
   readonly keeper: Probed["readings"]["keeper"];
-  /** `address:port` at which the others know it. */
+  /** The `address:port` by which the other nodes identify this node. */
   readonly address: string;
-  /** By the others' addresses. */
+  /** This node's view of each peer (up, down or unknown), keyed by the peer's address. */
   readonly views: ReadonlyMap<string, View>;
   readonly keepsRestarting: boolean;
 }
 
-/** A node of the ring, with what is known of it from everybody. */
+/** A member of the token ring, with its status combined from all nodes. */
 export interface Place {
   readonly told: ToldNode;
-  /** Null where it is not in the inventory. */
+  /** The monitored node, or null if this ring member is not in the inventory. */
   readonly node: Node | null;
   readonly name: string;
-  /** Members that serve and do not hear it. */
+  /** The serving nodes that see this member as down. */
   readonly missedBy: readonly Node[];
   readonly heardBy: readonly Node[];
-  /** As its own host and the nodes that serve tell it. */
+  /** The member's status, derived from its own host and from the serving nodes. */
   readonly state: View;
 }
 
-/** A keyspace whose rows are shared out over the ring. */
+/** A keyspace whose rows are distributed across the ring. */
 export interface Spread extends Keyspace {
-  /** Of each range of the ring; empty where the placement is not known here. */
+  /** The replicas of each token range. Empty if the placement cannot be computed. */
   readonly replicas: Replicas;
-  /** Cassandra's own, such as `system_traces`. */
+  /** True for a system keyspace, such as `system_traces`. */
   readonly isOwn: boolean;
 }
 
 export interface CassandraSnapshot {
   readonly nodes: readonly Node[];
-  /** As most nodes tell it; null where nobody could be asked, or its tokens are not Murmur3's. */
+  /** The ring as most nodes report it. Null if no node could be queried or the partitioner is not Murmur3. */
   readonly ring: Ring | null;
-  /** In the order of the ring's nodes. */
+  /** The ring members, in the same order as `ring.nodes`. */
   readonly places: readonly Place[];
   readonly keyspaces: readonly Spread[];
   readonly tables: readonly Table[];
   readonly options: Options | null;
 }
 
-/** Those that have copies; people may give theirs a name that begins the same. */
+/** The replicated system keyspaces. They are listed by name because user keyspaces may also start with `system_`. */
 const ownKeyspaces = ["system_auth", "system_distributed", "system_traces"];
 
 export function snapshotCassandra(members: readonly Probed[]): CassandraSnapshot {
@@ -94,7 +97,7 @@ export function snapshotCassandra(members: readonly Probed[]): CassandraSnapshot
   };
 }
 
-/** Of each node that answers, how many have its schema. */
+/** For each responding node, counts the nodes that have the same schema version. */
 export function schemaSharers(nodes: readonly Node[]): ReadonlyMap<Node, number> {
   const told = nodes.flatMap((node) =>
     node.local.kind === "value" ? [{ node, schema: node.local.value.schema }] : [],
@@ -110,7 +113,10 @@ function firstValue<T>(nodes: readonly Node[], readingOf: (readings: Node["readi
   return null;
 }
 
-/** Each node has a configuration of its own; where one of them wants logins, their copies matter. */
+/**
+ * Merges the options of all nodes, which are configured separately. If any node requires authentication, the replicas
+ * of `system_auth` matter.
+ */
 function optionsOf(nodes: readonly Node[]): Options | null {
   const told = nodes.flatMap(({ readings: { options } }) => (options.kind === "value" ? [options.value] : []));
   const [first] = told;
@@ -118,7 +124,7 @@ function optionsOf(nodes: readonly Node[]): Options | null {
 }
 
 function nodeOf({ site, reachability, readings: told, previous }: Probed, members: readonly Probed[]): Node {
-  // The files tell more, where this login may look at them.
+  // Prefer the hint files if this login can read them, because they are more complete than the virtual table.
   const readings = { ...told, hints: told.hintFiles.kind === "value" ? told.hintFiles : told.hints };
   const address = readings.local.kind === "value" ? readings.local.value.address : site.settings.address;
   return {
@@ -146,7 +152,7 @@ const kinds: ReadonlyMap<string, Answering> = new Map([
   ["MOVING", "moving"],
 ]);
 
-/** By a status of the gossip. */
+/** Maps a gossip status to a topology change, or returns null if the status is not one. */
 export const ringChangeOf = (status: string): Answering | null => kinds.get(status) ?? null;
 
 function standingOf(
@@ -173,7 +179,7 @@ function standingOf(
   });
 }
 
-/** The ring as most nodes tell it: each tells of itself and of its peers. */
+/** Returns the ring layout that most nodes report. Each node's layout consists of itself and its peers. */
 function layoutOfMost(nodes: readonly Node[]): readonly ToldNode[] | null {
   const accounts = nodes.flatMap(({ readings: { local, peers } }) => {
     if (local.kind !== "value" || peers.kind !== "value" || local.value.partitioner !== "Murmur3Partitioner") return [];
@@ -187,7 +193,7 @@ function layoutOfMost(nodes: readonly Node[]): readonly ToldNode[] | null {
 }
 
 function placeOf(told: ToldNode, nodes: readonly Node[]): Place {
-  // The identity first: another node may have taken an address since.
+  // Match by host ID first, because another node may have taken over the address.
   const node =
     nodes.find(({ local }) => local.kind === "value" && local.value.hostId === told.hostId) ??
     nodes.find(({ local, address }) => local.kind !== "value" && address === told.address) ??
@@ -205,7 +211,10 @@ function placeOf(told: ToldNode, nodes: readonly Node[]): Place {
   };
 }
 
-/** Its own host and its own answer tell more than others do; one that cannot be read is what most of those tell that can. */
+/**
+ * Determines whether a ring member is up. Evidence from the node or its host takes precedence; otherwise the majority
+ * view of the other nodes decides.
+ */
 function stateOf(node: Node | null, missed: number, heard: number): View {
   if (node !== null && isServing(node)) return "up";
   if (isProvenAway(node)) return "down";
@@ -217,7 +226,7 @@ export function isServing({ standing }: Pick<Node, "standing">): boolean {
   return ["normal", "joining", "leaving", "moving"].includes(standing.kind);
 }
 
-/** By its own host, or by its own word. */
+/** Returns true if the node's host shows it stopped or hung, or the node itself reports that gossip is stopped. */
 export function isProvenAway(node: Node | null): boolean {
   return node !== null && ["stopped", "hung", "withdrawn"].includes(node.standing.kind);
 }
@@ -230,10 +239,10 @@ export function placeIn({ places }: CassandraSnapshot, member: string): Place | 
   return places.find(({ node }) => node?.member === member) ?? null;
 }
 
-/** Keyspaces whose loss a client would notice: those of people, and the logins where there are any. */
+/** Lists the keyspaces that clients depend on: user keyspaces, plus `system_auth` if authentication is enabled. */
 export function servedKeyspaces({ keyspaces, options }: CassandraSnapshot): readonly Spread[] {
   return keyspaces.filter(({ name, isOwn }) => !isOwn || (name === "system_auth" && options?.hasLogins === true));
 }
 
-/** Why a figure of the ring cannot be told. */
+/** The reason shown for a ring metric if the ring is unknown. */
 export const noRing: Sentence = sentence("cassandra/no-ring");

@@ -2,45 +2,54 @@ import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError, type Probe } from "../../probe/probe";
 import type { CassandraSite } from "./settings";
 
-/** Where a node keeps what it must not find when it joins anew. */
+/** A data directory that must be empty before the node can bootstrap again. */
 export interface StoredDirectory {
   readonly path: string;
-  /** `closed`: this login may not look into it, or a link leads nowhere. */
+  /** The directory's contents. `closed` means that this login cannot read it or that it is a broken symlink. */
   readonly holds: "nothing" | "files" | "closed";
-  /** A disk of its own cannot get another name; behind a link that got one, Cassandra would fill the disk that the link lies on. */
+  /**
+   * True for a mount point, which cannot be renamed, or a symlink. If a symlink were renamed, Cassandra would fill the
+   * disk that holds the link.
+   */
   readonly isDiskOrLink: boolean;
-  /** Null where its disk does not tell. */
+  /** The free space, or null if `df` does not report it. */
   readonly availableBytes: number | null;
 }
 
-/** Cassandra does not start with a property that it does not know, and names it as the reason (4.1, 5.0). */
+/**
+ * A configuration line that blocks startup. Cassandra refuses to start with an unknown property and names it in the
+ * error (4.1, 5.0).
+ */
 export const barringLine = "removed_from_the_ring_do_not_start_with_old_data: true";
 
-/** What lies on a node's own disks, and whom its configuration names as seeds. */
+/** The state of a node's data directories and the seed list in its configuration. */
 export interface Storage {
-  /** The first one has the tables. */
+  /** The node's directories. The first is the data directory that holds the SSTables. */
   readonly directories: readonly StoredDirectory[];
   readonly seeds: Seeds | null;
-  /** The highest number under which data were kept aside before; 0 where none were. */
+  /** The highest suffix number of directories that were moved aside earlier, or 0 if there are none. */
   readonly lastKept: number;
-  /** Since something was last written to its commit log, be it by a start that failed; null where there is none. */
+  /**
+   * The time since the last write to the commit log, including writes by a failed start. Null if there is no commit
+   * log.
+   */
   readonly idleMs: number | null;
-  /** Its configuration keeps it from starting, since it was removed from the ring. */
+  /** True if the configuration blocks startup because the node was removed from the ring. */
   readonly isBarred: boolean;
 }
 
 export interface Seeds {
-  /** As it stands in the file. */
+  /** The `seeds` line exactly as it appears in the file. */
   readonly line: string;
-  /** The same without the node itself; null where it does not name itself, or nobody else. */
+  /** The same line without this node. Null if the node is not in the list or is the only seed. */
   readonly lineWithout: string | null;
   readonly namesItself: boolean;
 }
 
 /**
- * Its directories by its own configuration, or in the directory that it was started with (`cassandra.storagedir`), which also has the data that the
- * configuration does not name. What is named by neither is told by the name of its setting. One that is not there counts as empty only where the way
- * to it can be looked into. Starts processes, so only a recovery asks.
+ * Inspects the node's directories. Paths come from the configuration or default to subdirectories of
+ * `cassandra.storagedir`; a path found in neither is reported by its setting name. A missing directory counts as empty
+ * only if its parent is accessible. The script starts several processes, so it runs only for recoveries.
  */
 const storageScript = `
 file=$1 storage=$2 data=$3
@@ -127,7 +136,10 @@ export function parseStorage(text: string, ownAddress: string): Storage {
   };
 }
 
-/** None may drop out: what is not moved aside makes a node start as what it was. */
+/**
+ * Parses one directory line. Throws instead of skipping a bad line, because a directory that is not moved aside would
+ * make the node start with its old data.
+ */
 function parseDirectory(line: string): StoredDirectory {
   const found = /^directory (nothing|files|closed) (yes|no) (\d+|-) (.+)$/.exec(line);
   if (found === null) throw new ParseError("a directory of the node", line);

@@ -1,6 +1,9 @@
 import { rowsOf } from "./answers";
 
-/** Data on its way between nodes, as one of them tells it: when a node joins, leaves or is replaced, and in repairs. */
+/**
+ * A streaming session as one node reports it. Streaming occurs during repairs and when a node joins, leaves or is
+ * replaced.
+ */
 export interface Stream {
   readonly isOver: boolean;
   readonly sentBytes: number;
@@ -13,8 +16,10 @@ export const streamsStatement =
   "SELECT JSON id, operation, status, bytes_sent, bytes_to_send, bytes_received, bytes_to_receive FROM system_views.streaming";
 
 /**
- * Numbers are null until the first file goes, and where there is none.
- * `[{"id": "0f6c…", "operation": "Unbootstrap", "status": "start", "bytes_sent": 1048576, "bytes_to_send": 9437184, …}]`
+ * Parses `system_views.streaming`. The byte counts are null until the first file is transferred, or if there are no
+ * files.
+ * `[{"id": "0f6c…", "operation": "Unbootstrap", "status": "start", "bytes_sent": 1048576, "bytes_to_send": 9437184,
+ * …}]`
  */
 export function parseStreams(text: string): readonly Stream[] {
   return rowsOf("the data on its way", text).map((row) => ({

@@ -1,13 +1,16 @@
 import { ParseError } from "../../probe/probe";
 import type { Ring } from "./ring";
 
-/** After `from`, up to `to`; goes over the end of the ring where `to` is not greater. */
+/**
+ * The tokens from `from` (exclusive) to `to` (inclusive). The span wraps around the ring if `to` is not greater than
+ * `from`.
+ */
 export interface TokenSpan {
   readonly from: bigint;
   readonly to: bigint;
 }
 
-/** `(-1537228672809129308,-768614336404564658]` */
+/** Parses a token range such as `(-1537228672809129308,-768614336404564658]`. */
 export function spanOf(text: string): TokenSpan {
   const found = /^\((-?\d+),(-?\d+)\]$/.exec(text);
   if (found === null) throw new ParseError("a repaired range", text);
@@ -16,14 +19,17 @@ export function spanOf(text: string): TokenSpan {
 
 export const spanText = ({ from, to }: TokenSpan): string => `(${from},${to}]`;
 
-/** One that ends where it begins is the whole ring. */
+/** Returns the number of tokens in a span. A span that ends where it starts covers the whole ring. */
 const widthOf = ({ from, to }: TokenSpan): bigint => BigInt.asUintN(64, to - from - 1n) + 1n;
 
 export function isWithin(inner: TokenSpan, outer: TokenSpan): boolean {
   return outer.from === outer.to || BigInt.asUintN(64, inner.from - outer.from) + widthOf(inner) <= widthOf(outer);
 }
 
-/** Each range of the ring in even pieces, about `count` in all. None goes over a token: Cassandra repairs together only what has the same owners. */
+/**
+ * Splits each token range into equal subranges, about `count` in total. No subrange crosses a token, because Cassandra
+ * can repair a range only if it has a single set of replicas.
+ */
 export function subrangesOf({ ranges }: Ring, count: number): readonly (readonly TokenSpan[])[] {
   return ranges.map(({ token: to, share }, at) => {
     const from = ranges.at(at - 1)?.token ?? to;

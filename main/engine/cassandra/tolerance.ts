@@ -3,7 +3,7 @@ import type { Tolerance } from "../../../contract/model/tolerance";
 import { isHidden, levelsOf, levelText, provenRefusedShare, spareAt, type Level } from "./availability";
 import { servedKeyspaces, type CassandraSnapshot, type Spread } from "./snapshot";
 
-/** For each keyspace and consistency level what may still fail, in hosts and in racks. */
+/** Computes how many more hosts and racks can fail, for each keyspace and consistency level. */
 export function cassandraTolerance(snapshot: CassandraSnapshot): readonly Tolerance[] {
   const evidence = snapshot.nodes.flatMap(({ readings: { local, gossip, outbound } }) => [
     local.evidence.id,
@@ -32,7 +32,7 @@ export function cassandraTolerance(snapshot: CassandraSnapshot): readonly Tolera
   ]);
 }
 
-/** Keyspaces with the same copies in the same places lose the same. */
+/** Groups keyspaces with identical replication settings, because they have the same fault tolerance. */
 function alike(keyspaces: readonly Spread[]): readonly (readonly [string, Spread])[] {
   const groups = new Map<string, Spread[]>();
   for (const keyspace of keyspaces) {

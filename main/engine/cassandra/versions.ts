@@ -1,7 +1,10 @@
 import type { VersionSupport } from "../shared/versions";
 import { nodeIn, type CassandraSnapshot } from "./snapshot";
 
-/** 4.0 lacks the virtual tables for gossip, hints and repairs. 3.11 has no virtual tables and no `system.peers_v2`. */
+/**
+ * Only 4.1 and 5.0 are supported. 4.0 lacks the virtual tables for gossip, hints and repairs, and 3.11 has no virtual
+ * tables and no `system.peers_v2`.
+ */
 export const cassandraVersions: VersionSupport<CassandraSnapshot> = {
   products: { Cassandra: { reads: ["4.1", "5.0"], recovers: ["4.1", "5.0"] } },
   reported: ({ nodes }) =>

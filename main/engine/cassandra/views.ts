@@ -1,7 +1,7 @@
 import type { Reading } from "../../probe/probe";
 import type { Gossip, Link } from "./answers";
 
-/** Whether one node hears another; `unknown` until two looks can be compared. */
+/** Whether one node sees another as up or down. May be `unknown` until two polls can be compared. */
 export type View = "up" | "down" | "unknown";
 
 interface Look {
@@ -9,7 +9,10 @@ interface Look {
   readonly outbound: Reading<readonly Link[]>;
 }
 
-/** Said by a node that has stopped its gossip, and by one that gets its rows back in its old place. It is asked for no rows, whatever is open to it. */
+/**
+ * The gossip statuses of a node that has stopped gossip or is being replaced at the same address. Such a node gets no
+ * read requests, even if connections to it are open.
+ */
 const takesNoPart = ["shutdown", "hibernate"];
 
 export function heardOf(address: string, gossip: Reading<readonly Gossip[]> | undefined): Gossip | null {
@@ -25,8 +28,9 @@ export function isOpen(address: string, links: Reading<readonly Link[]>): boolea
 }
 
 /**
- * A heartbeat that stands still in two looks, with no connection open in either: the other is down, or the way to it is. Connections to one that
- * hangs are closed when it is taken for dead.
+ * Computes how one node sees each peer. A peer is down or unreachable if, over two polls, its heartbeat did not advance
+ * and no connection to it was open. This also covers a hung peer, because Cassandra closes its connections after
+ * marking it down.
  */
 export function viewsOf(
   own: string,

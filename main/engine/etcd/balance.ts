@@ -5,7 +5,9 @@ import { shareOut } from "../shared/shares";
 import { sinceFigure } from "./members";
 import type { EtcdSnapshot } from "./snapshot";
 
-/** Every member holds all keys, so only the work of serving clients can be shared out; none of it is a must. */
+/**
+ * Every member stores all keys, so only the client load can be unevenly distributed. These measures are informational.
+ */
 export function etcdBalance({ members }: EtcdSnapshot): readonly Balance[] {
   return [
     shareOut("etcd/balance.watchers", "count", members, ({ metrics }) =>

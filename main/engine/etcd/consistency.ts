@@ -44,8 +44,8 @@ interface Hashed {
 }
 
 /**
- * Hashes that were taken at one revision; those of different revisions say nothing of each other. Of several moments that more than one
- * member was hashed at, one at which they differ comes first, then the one most were hashed at.
+ * Returns hashes taken at the same revision, because hashes of different revisions cannot be compared. If several
+ * revisions have more than one hash, prefers one at which the hashes differ, then the one with the most members.
  */
 export function hashesAtOneRevision(snapshot: EtcdSnapshot): readonly Hashed[] | null {
   const told = answering(snapshot).flatMap((member): readonly Hashed[] =>
@@ -63,13 +63,13 @@ export function hashesAtOneRevision(snapshot: EtcdSnapshot): readonly Hashed[] |
   return first ?? null;
 }
 
-/** What a status tells of two numbers may be a few writes apart. */
+/** The revision and the applied index in one status response may be a few writes apart. */
 const revisionPlay = 100;
 
 /**
- * A write takes one entry of the log and raises the revision by one, so that members can be no further apart in the one than in the other. A
- * damaged one (3.5.0 to 3.5.2 after a crash) goes on to apply every entry, at another revision for good, and is never hashed at the revision of
- * the others. Null where all fit together.
+ * Each write takes one log entry and raises the revision by one, so two members cannot differ more in revision than in
+ * applied index. A corrupted member (3.5.0 to 3.5.2 after a crash) keeps applying entries at a permanently different
+ * revision, so a hash comparison never detects it. Returns null if all members are consistent.
  */
 export function oddRevisions(snapshot: EtcdSnapshot): { readonly odd: readonly string[] } | null {
   const told = answering(snapshot);
@@ -83,7 +83,7 @@ export function oddRevisions(snapshot: EtcdSnapshot): { readonly odd: readonly s
   return { odd: most === undefined ? [] : told.filter((one) => !most.includes(one)).map(({ member }) => member) };
 }
 
-/** Members whose keys or whose revision do not fit those of most; empty where no more than half agree. */
+/** Lists members whose keys or revision differ from the majority's; empty if no majority agrees. */
 export function oddMembers(snapshot: EtcdSnapshot): readonly string[] {
   return [...new Set([...oddlyHashed(snapshot), ...(oddRevisions(snapshot)?.odd ?? [])])];
 }
@@ -138,7 +138,7 @@ function raftTable(snapshot: EtcdSnapshot): FactTable {
       [
         "etcd/column.behind",
         "count",
-        // The leader was read a moment earlier or later; a follower cannot be ahead of it.
+        // The leader was read at a slightly different time, so clamp the lag at zero.
         ({ index }) =>
           leader === null ? sentence("etcd/knows-no-leader") : Math.max(0, leader.standing.status.index - index),
       ],

@@ -4,14 +4,17 @@ import { NotThere, ParseError, type Probe } from "../../probe/probe";
 import { quote } from "../../ssh/quote";
 import { dataDirectoryOf, type EtcdSite } from "./settings";
 
-/** The data directory as its host shows it from outside; what lies in it the login need not be let see. */
+/**
+ * The state of the data directory, as seen from its parent directory. The login user need not be able to read its
+ * contents.
+ */
 export interface DataDirectory {
   readonly isThere: boolean;
-  /** The names beside it under which data were kept aside, without their path. */
+  /** The names, without path, of sibling directories to which old data was moved. */
   readonly kept: readonly string[];
 }
 
-/** Builtins only. What is a link that leads nowhere is there too: nothing can be put in its place. */
+/** Uses only shell builtins. A dangling symlink counts as existing, because it would block creating the directory. */
 function directoryScript(directory: string): string {
   return `directory=${quote([directory])}
 if [ -r "\${directory%/*}/" ] && [ -x "\${directory%/*}/" ]; then
@@ -38,19 +41,19 @@ export function parseDirectory(text: string): DataDirectory {
   };
 }
 
-/** Where the data directory is made. */
+/** The free space available for the data directory. */
 export interface Room {
   readonly availableBytes: number;
-  /** On the disk that the data lie on, which may be one of their own. */
+  /** The free space on the file system that contains the data, which may differ from the parent directory's. */
   readonly insideBytes: number;
-  /** The directory that is there is a disk of its own, which cannot get another name. */
+  /** True if the data directory is a mount point, which cannot be renamed. */
   readonly isMountPoint: boolean;
 }
 
-/** No shell builtin tells free space or who owns a folder, so these start processes; they are asked once a minute. */
+/** No shell builtin reports free space or ownership, so these probes start processes and run only once a minute. */
 const processEveryMs = 60_000;
 
-/** The folder that the directory lies in comes first, then the directory itself where it is there. */
+/** Parses `df` output. The parent directory comes first, followed by the data directory if it exists. */
 export function parseRoom(text: string, directory: string): Room {
   const lines = text.trimEnd().split("\n");
   return {
@@ -60,20 +63,21 @@ export function parseRoom(text: string, directory: string): Room {
   };
 }
 
-/** Who may give the data directory another name. */
+/** Whether the data directory can be renamed. */
 export interface FolderRights {
-  /** The member's account, which a replacement gives it the other name as. */
+  /** True if the member's account, which performs the rename during a replacement, has permission to do so. */
   readonly mayRename: boolean;
 }
 
-/** Starts processes, as `room` does; a folder that is a link is looked at where it leads. */
+/** Starts processes, like the free space probe. If the parent directory is a symlink, its target is examined. */
 const rightsScript = `stat -c 'folder %u %g %a' "$1"
 [ ! -e "$2" ] || stat -c 'directory %u' "$2"
 echo "account $(id -u "$3") $(id -G "$3")"`;
 
 /**
- * By the folder's mode, because only the account itself could tell more, and to become it is no routine read. In a folder with the sticky
- * bit, such as /tmp, a name is changed by the owner of the folder or of what has the name.
+ * Decides from the parent directory's mode, because a real test would require switching to the account, which is too
+ * invasive for polling. If the sticky bit is set, as on /tmp, only the owner of the parent or of the entry can rename
+ * it.
  * ```
  * folder 107 112 755
  * directory 107

@@ -31,12 +31,14 @@ const wantedKeys = {
   sections: ["client-transport-security"],
 };
 
-/** No other variable leaves the host: images set ETCD_ROOT_PASSWORD, for example. */
+/**
+ * Only these variables are read from the host, because others may be secret, such as ETCD_ROOT_PASSWORD in some images.
+ */
 const wantedVariables = wantedKeys.values.map((name) => name.toUpperCase().replaceAll("-", "_")).join("|");
 
 /**
- * How a process was told its settings, beyond its arguments: the environment where it may be read, else what its unit gives it, and the
- * file named on the command line.
+ * Prints a process's settings other than its arguments: its environment (or its unit's, if that is unreadable) and the
+ * configuration file named on its command line.
  */
 const configureScript = `
 pid=$1 unit=$2 file=$3
@@ -59,12 +61,12 @@ export interface Configured {
 }
 
 /**
+ * A configuration file overrides arguments and environment entirely; an argument overrides the environment (etcd 3.4).
  * ```
  * environment ETCD_NAME=e1
  * environment ETCD_LISTEN_CLIENT_URLS=http://10.0.0.61:2379,http://127.0.0.1:2379
  * file data-dir: /var/lib/etcd
  * ```
- * A file silences arguments and environment; an argument wins over the environment (3.4).
  */
 export function parseConfigured(argv: readonly string[], text: string): Configured {
   const lines = text.split("\n");
@@ -111,7 +113,7 @@ export const etcdDiscovery: Discovery = {
   },
 };
 
-/** Reads as the login, and through sudo if the login cannot. */
+/** Reads the configuration as the login user, falling back to sudo. */
 async function readConfigured(
   access: NodeAccess,
   process: HostProcess,
@@ -167,7 +169,8 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
     };
   } catch (error) {
     problems.push(ask.reasonOf(error));
-    // Its settings tell whom it belongs with, though it does not answer: certificates may be missing, or it hangs.
+    // The member does not respond, perhaps because certificates are missing or it is hung, but its settings still
+    // identify its cluster.
     if (cluster === "") return { members: [], peers: [], problems };
     const clusterKey = [...cluster.split(",")].sort().join(",");
     const peers = cluster.split(",").map((entry) => ({ names: namesOf(...initialPeer(entry)) }));
@@ -175,21 +178,22 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
   }
 }
 
-/** What the cluster says of a member wins over what it was started with. */
+/** The name and peer URL in the cluster's member list take precedence over the startup settings. */
 function ownSettings({ name, peerUrls }: ListedMember): { readonly name: string; readonly peerUrl: string } {
   return { name, peerUrl: peerUrls[0] ?? "" };
 }
 
 /**
- * A member that wants certificates of its clients shows its own to them, and to itself: its gateway is such a client. So what stands in its
- * settings is taken where the person gave nothing.
+ * If the user supplied no certificate and the member requires one, uses the member's server certificate. That works
+ * because etcd's own gateway also uses it as a client certificate.
  */
 function certificateOf(ask: DiscoveryAsk, configured: Configured, process: HostProcess): TlsSettings {
   const given = givenTls(ask);
   const isWanted = configured.setting("client-cert-auth") === "true" || configured.setting("trusted-ca-file") !== null;
   const [certFile, keyFile] = ["cert-file", "key-file"].map((name) => configured.setting(name) ?? "");
   if (given.certFile !== "" || !isWanted || !certFile || !keyFile) return given;
-  // A file that is on no volume can only be read through the process, until the container is restarted.
+  // A file that is not on a volume can be read only through /proc, and that path is valid only until the container
+  // restarts.
   const locate = (file: string): string =>
     `host:${hostPath(process.service, absolute(file, process)) ?? processPath(process, file)}`;
   return { ...given, certFile: locate(certFile), keyFile: locate(keyFile) };
@@ -234,19 +238,19 @@ function urlsOf(list: string): readonly URL[] {
   return list.split(",").flatMap((text) => urlOf(text.trim()) ?? []);
 }
 
-/** A service that listens everywhere is dialled at its host's own loopback. */
+/** Maps a wildcard listen address to the host's loopback address. */
 function dialled(host: string): string {
   if (host === "0.0.0.0" || host === "localhost") return "127.0.0.1";
   return host === "[::]" ? "::1" : host.replace(/^\[|\]$/g, "");
 }
 
-/** What another member may be known by: its name first, its address last. */
+/** Returns the names by which another member's host may be known: the member name first, then its addresses. */
 function namesOf(name: string, urls: readonly string[]): readonly string[] {
   const hosts = urlsOf(urls.join(",")).map(({ hostname }) => hostname.replace(/^\[|\]$/g, ""));
   return [...new Set([name, ...hosts])].filter((one) => one !== "" && !isLoopback(one));
 }
 
-/** `e1=http://10.0.0.61:2380` */
+/** Parses an `--initial-cluster` entry such as `e1=http://10.0.0.61:2380`. */
 function initialPeer(entry: string): readonly [string, readonly string[]] {
   const at = entry.indexOf("=");
   return [entry.slice(0, at), [entry.slice(at + 1)]];

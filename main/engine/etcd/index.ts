@@ -24,7 +24,7 @@ import { etcdIfGone } from "./if-gone";
 import { etcdTolerance } from "./tolerance";
 import { etcdVersions } from "./versions";
 
-/** etcd 3.4 and newer, over its JSON gateway. */
+/** The engine for etcd 3.4 and later, which uses the JSON gateway. */
 export const etcd = defineEngine({
   id: "etcd",
   settings: etcdSettings,

@@ -5,11 +5,11 @@ import { controlOf } from "../shared/service-control";
 import type { etcdSettings } from "./settings";
 
 /**
+ * etcd has two log formats. The older one uses the host's local time without a zone.
  * ```
  * {"level":"warn","ts":"2026-11-24T10:54:27.701Z","caller":"…","msg":"apply request took too long","took":"312ms"}
  * 2026-11-24 10:54:27.701768 W | etcdserver: read-only range request "key:\"a\" " … took too long (312ms) to execute
  * ```
- * The older form is in the host's own time, without a zone.
  */
 export const etcdLogs: EngineLogs<typeof etcdSettings> = {
   sources: ({ settings }) => {

@@ -7,7 +7,7 @@ import { notableRise } from "../shared/notable-rise";
 import type { MemberMetrics, MemberStatus } from "./probes";
 import { quotaOf, type EtcdMember, type EtcdSnapshot, type Since } from "./snapshot";
 
-/** One entry a member, with the figures of the members table. */
+/** Returns one entry per member, with the metrics shown in the members table. */
 export function etcdMembers({ members }: EtcdSnapshot): readonly EngineMember[] {
   return members.map((member) => ({
     member: member.member,
@@ -84,7 +84,7 @@ function quotaUsed(member: EtcdMember): Figure {
   );
 }
 
-/** How long the slowest hundredth took; the last bucket of a histogram has no upper bound. */
+/** Returns the 99th percentile latency. The last histogram bucket has no upper bound. */
 function tailFigure(member: EtcdMember, of: "fsync" | "commit", pick: (since: Since) => number | null): Figure {
   const { since } = member;
   return figureOf(member.metrics, "duration", (metrics) => {
@@ -96,7 +96,7 @@ function tailFigure(member: EtcdMember, of: "fsync" | "commit", pick: (since: Si
   });
 }
 
-/** A rate between two readings. */
+/** Returns a rate computed from two consecutive readings. */
 export function sinceFigure(member: EtcdMember, unit: Unit, pick: (since: Since) => number | null): Figure {
   const { since, metrics } = member;
   return figureOf(metrics, unit, () => {

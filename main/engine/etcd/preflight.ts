@@ -4,7 +4,7 @@ import { answering, leaderOf, type EtcdSnapshot } from "./snapshot";
 
 export const etcdPreflight: PreflightSupport<EtcdSnapshot> = {
   routine: ["etcd/move-leader", "etcd/restart-member", "etcd/rolling-restart"],
-  // A killed leader would be replaced as a follower of its successor, whose readings cannot be simulated.
+  // The leader is skipped: once killed, it would be replaced under a new leader, whose readings cannot be simulated.
   outages: (simulator) =>
     answering(simulator.now)
       .filter(({ member }) => member !== leaderOf(simulator.now)?.member)

@@ -9,17 +9,17 @@ import { directoryProbes, type DirectoryProbes } from "./directory";
 import { gateway, loginOf, metricsLoginOf, type EtcdSite } from "./settings";
 
 export interface Alarm {
-  /** Whose alarm it is, in hexadecimal. */
+  /** The hexadecimal ID of the member that raised the alarm. */
   readonly memberId: string;
   /** `NOSPACE` or `CORRUPT`. */
   readonly kind: string;
 }
 
-/** What a member says of itself. Ids are in hexadecimal, as etcd's own commands write them. */
+/** The status that a member reports. IDs are hexadecimal, as etcdctl prints them. */
 export interface MemberStatus {
   readonly clusterId: string;
   readonly memberId: string;
-  /** Null when it knows no leader. */
+  /** Null if the member has no leader. */
   readonly leaderId: string | null;
   readonly term: number;
   readonly index: number;
@@ -32,36 +32,39 @@ export interface MemberStatus {
   readonly alarms: readonly Alarm[];
 }
 
-/** The gateway's answer as an object; anything but success is an answer without a value, with etcd's own words. */
+/** Parses the gateway's JSON response. Any status other than 200 throws NotThere with etcd's error text. */
 function bodyOf(what: string, text: string): JsonObject {
   const { status, body } = parseHttpAnswer(what, text);
   if (status !== 200) throw new NotThere(sentence("etcd/answered-error", { status, said: saidIn(body) }));
   return parseJsonObject(what, body);
 }
 
-/** `{"error":"etcdserver: request timed out","message":"…","code":14}`; a proxy's page is cut. */
+/**
+ * Extracts the error from `{"error":"etcdserver: request timed out","message":"…","code":14}`. Other bodies, such as a
+ * proxy's error page, are truncated.
+ */
 export function saidIn(body: string): string {
   return /"(?:error|message)": ?"([^"]*)"/.exec(body)?.[1] ?? body.trim().slice(0, 200);
 }
 
-/** Ids have 64 bits and come as decimal text; a number in JavaScript would lose their ends. */
+/** IDs are 64-bit decimal strings, which would lose precision as JavaScript numbers. */
 function hexId(what: string, decimal: string): string {
   if (!/^\d{1,20}$/.test(decimal)) throw new ParseError(what, decimal);
   return BigInt(decimal).toString(16);
 }
 
-/** The form the gateway takes ids in. */
+/** Converts an ID to the decimal form that the gateway expects. */
 export function decimalId(hex: string): string {
   return BigInt(`0x${hex}`).toString();
 }
 
 /**
+ * Without a leader, `leader` is omitted and `errors` contains `etcdserver: no leader`. Alarms are read from `errors`,
+ * because the alarm API is a write (3.4) that every poll would repeat.
  * ```
  * {"header":{"cluster_id":"122…","member_id":"262…","revision":"1","raft_term":"2"},"version":"3.4.23","dbSize":"20480",
  *  "leader":"102…","raftIndex":"8","raftTerm":"2","raftAppliedIndex":"8","errors":["memberID:1 alarm:CORRUPT "],"dbSizeInUse":"16384"}
  * ```
- * Without a leader `leader` is left out and `errors` holds `etcdserver: no leader`. The alarms a member knows of are among its errors:
- * asking for them by the alarm call would be a write, which every look would repeat (3.4).
  */
 export function parseStatus(text: string): MemberStatus {
   const what = "the member's status";
@@ -93,14 +96,17 @@ export function parseStatus(text: string): MemberStatus {
 
 export interface ListedMember {
   readonly id: string;
-  /** Empty for one that was added and never started. */
+  /** Empty if the member was added but never started. */
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
   readonly isLearner: boolean;
 }
 
-/** Answered by the member from what it has applied, also without a leader, because `linearizable` is left out. */
+/**
+ * Parses the member list. The request omits `linearizable`, so the member responds from its local state even without a
+ * leader.
+ */
 export function parseMembers(text: string): readonly ListedMember[] {
   const what = "the member list";
   const members = bodyOf(what, text).objects("members");
@@ -117,7 +123,8 @@ export function parseMembers(text: string): readonly ListedMember[] {
 }
 
 /**
- * A read that a majority stood behind. With authentication on, the refusal comes after that majority was asked, so it proves the same.
+ * Parses a linearizable read, which proves that a quorum exists. An authentication error proves the same, because etcd
+ * checks permissions after consulting the quorum.
  * ```
  * {"header":{"cluster_id":"122…","member_id":"262…","revision":"1","raft_term":"2"}}
  * ```
@@ -143,13 +150,13 @@ export function parseHash(text: string): KeyHash {
   const body = bodyOf("the hash of all keys", text);
   return {
     revision: body.has("hash_revision") ? body.count("hash_revision") : body.object("header").countOrZero("revision"),
-    // -1 before the first compaction; the backend hash has none.
+    // This is -1 before the first compaction. The backend hash has no compact revision.
     compactRevision: body.textOrNull("compact_revision") === "-1" ? -1 : body.countOrZero("compact_revision"),
     hash: body.countOrZero("hash"),
   };
 }
 
-/** Null where this version does not tell. */
+/** A member's Prometheus metrics. A field is null if this etcd version does not export it. */
 export interface MemberMetrics {
   readonly quotaBytes: number | null;
   readonly leaderChanges: number | null;
@@ -166,24 +173,24 @@ export interface MemberMetrics {
   readonly slowReads: number | null;
   readonly fsync: readonly Bucket[];
   readonly commit: readonly Bucket[];
-  /** Of its messages to the other members, probed twice a minute. */
+  /** The round-trip times to the other members, which etcd probes twice a minute. */
   readonly roundTrip: readonly Bucket[];
-  /** Its links to the other members, by their ids in hexadecimal. */
+  /** The connections to the other members, keyed by hexadecimal member ID. */
   readonly links: ReadonlyMap<string, PeerLink>;
 }
 
 export interface PeerLink {
   readonly isUp: boolean;
-  /** How often it broke since the process began. */
+  /** How many times the connection has dropped since the process started. */
   readonly breaks: number;
 }
 
 /**
+ * A connection that has never dropped has no `disconnected` line.
  * ```
  * etcd_network_active_peers{Local="a5134f8e27bebc40",Remote="acbc41a9613551ac"} 1
  * etcd_network_disconnected_peers_total{Local="a5134f8e27bebc40",Remote="cba386141b5073f0"} 2
  * ```
- * A link that never broke has no second line.
  */
 function linksIn(metrics: Metrics): ReadonlyMap<string, PeerLink> {
   const breaks = metrics.by("etcd_network_disconnected_peers_total", "Remote");
@@ -223,7 +230,10 @@ export function parseMemberMetrics(text: string): MemberMetrics {
   };
 }
 
-/** What is judged over minutes: how many changes of leader one run of a member has seen, and how long its messages took. */
+/**
+ * The metrics that are evaluated over several minutes: leader changes since the process started, and peer round-trip
+ * times.
+ */
 export type ElectionCount = Pick<MemberMetrics, "startedAt" | "leaderChanges" | "roundTrip">;
 
 export interface EtcdProbes extends DirectoryProbes, Readonly<Record<string, Probe<unknown>>> {
@@ -231,9 +241,12 @@ export interface EtcdProbes extends DirectoryProbes, Readonly<Record<string, Pro
   readonly members: Probe<readonly ListedMember[]>;
   readonly quorumRead: Probe<true>;
   readonly metrics: Probe<MemberMetrics>;
-  /** Read seldom, so that it and the one before it are what changes of leader are counted from over minutes. */
+  /**
+   * Read infrequently, so that this reading and the previous one provide a baseline for counting leader changes over
+   * several minutes.
+   */
   readonly electionCount: Probe<ElectionCount>;
-  /** The hash of the keys, which has its own path from 3.5.10 on. */
+  /** The hash of the keys. This endpoint exists in etcd 3.5.10 and later. */
   readonly keyHash: Probe<KeyHash>;
   /** The hash of the whole backend, for older versions. A lease or a running compaction changes it without a new revision. */
   readonly hash: Probe<KeyHash>;
@@ -241,10 +254,10 @@ export interface EtcdProbes extends DirectoryProbes, Readonly<Record<string, Pro
   readonly activity: Probe<Activity>;
 }
 
-/** Half of the quarter of an hour over which changes of leader are counted. */
+/** Half of the 15-minute window in which leader changes are counted. */
 export const electionsEveryMs = 450_000;
 
-/** It walks all keys: seconds on a database of gigabytes. */
+/** Hashing scans all keys, which takes seconds on a database of several gigabytes. */
 const hashEveryMs = 30 * 60_000;
 
 export function etcdProbes(site: EtcdSite): EtcdProbes {
@@ -259,7 +272,7 @@ export function etcdProbes(site: EtcdSite): EtcdProbes {
   return {
     status: post("/v3/maintenance/status", parseStatus),
     members: post("/v3/cluster/member/list", parseMembers),
-    // "health" in base64: the key that etcd's own health command reads; it need not exist.
+    // The key is "health" in base64, which `etcdctl endpoint health` also reads. It need not exist.
     quorumRead: post("/v3/kv/range", parseQuorumRead, { key: "aGVhbHRo", keys_only: true }),
     metrics: { ask: measured, parse: parseMemberMetrics, deadlineMs: 4_000 },
     electionCount: {

@@ -1,18 +1,23 @@
 import type { ListedDataNode } from "./name-node";
 import { activeOf, dataNodeMember, fileSystemOf, silentWatchMs, type HdfsSnapshot, type DataNode } from "./snapshot";
 
-/** DataNodes whose replicas cannot be read. One that was emptied first may be switched off, and is not among them. */
+/**
+ * DataNodes whose replicas cannot be read. Decommissioned DataNodes are excluded, because they are safe to shut down.
+ */
 interface Away {
-  /** Also those that the NameNode still waits for. */
+  /** All offline DataNodes, including those that the NameNode has not yet declared dead. */
   readonly all: readonly string[];
-  /** Those whose replicas it counts as if they were there, so that its numbers of blocks tell nothing of them. */
+  /**
+   * Offline DataNodes whose replicas the NameNode still counts as live, so its block counters do not yet reflect the
+   * outage.
+   */
   readonly counted: readonly string[];
 }
 
 const found = new WeakMap<HdfsSnapshot, Away>();
 
 export function dataNodesAway(snapshot: HdfsSnapshot): Away {
-  // Each DataNode that is offered a restart asks for it.
+  // The result is cached because the restart check of every DataNode needs it.
   const away = found.get(snapshot) ?? findAway(snapshot);
   found.set(snapshot, away);
   return away;
@@ -31,7 +36,11 @@ function findAway(snapshot: HdfsSnapshot): Away {
   return { all, counted: all.filter((one) => !writtenOff.has(one)) };
 }
 
-/** It is listed as dead at once, and its replicas are struck off at the NameNode's next look, up to half as long again. In maintenance never. */
+/**
+ * Returns true if the NameNode has stopped counting this DataNode's replicas. A DataNode is listed as dead as soon as
+ * it times out, but its replicas are removed only at the NameNode's next heartbeat check, up to half the timeout later.
+ * Replicas of a DataNode in maintenance are never removed.
+ */
 function isWrittenOff(snapshot: HdfsSnapshot, { isDead, silentMs, state }: ListedDataNode): boolean {
   const [active, view] = [activeOf(snapshot), fileSystemOf(snapshot)];
   if (active === null || view === null || !isDead || state.includes("Maintenance")) return false;

@@ -41,14 +41,18 @@ function ofDataNodes(snapshot: HdfsSnapshot): readonly Balance[] {
   );
   return [
     judged("hdfs/balance.used", stores, id, { action: startBalancer.action, target: gentlest }),
-    // Without a goal: a small rack is fuller by right, since every block wants a replica in a second one.
+    // Racks have no balance target: a small rack is expected to be fuller, because every block needs a replica in a
+    // second rack.
     ...(racks.length > 1
       ? [shareOut("hdfs/balance.racks", "ratio", racks, (one) => known(fullness(one), "ratio", id))]
       : []),
   ];
 }
 
-/** A large cluster has tens of thousands of volumes: those of the least even DataNode are shown, and each has its own figure. */
+/**
+ * Assesses only the volumes of the most unbalanced DataNode, because a large cluster has tens of thousands of volumes.
+ * Every DataNode also has its own imbalance metric.
+ */
 function ofVolumes({ dataNodes }: HdfsSnapshot): readonly Balance[] {
   const uneven = dataNodes
     .flatMap((dataNode) => {
@@ -63,7 +67,7 @@ function ofVolumes({ dataNodes }: HdfsSnapshot): readonly Balance[] {
     action: startDiskBalancer.action,
     target: member,
   });
-  // One that was not read may be less even.
+  // A DataNode that could not be read may be more unbalanced than this one.
   const isOpen = balance.verdict === "balanced" && dataNodes.some((one) => one.answer.kind !== "value");
   const disks = uneven.slice(0, maxDiskRows).map(({ dataNode, volumes }) => {
     const mean = fullness(together("", volumes));
@@ -89,7 +93,7 @@ function judged(
 ): Balance {
   const moves = movesAmong(stores, allowedPoints);
   const most = 1 + allowedPoints / 100 / fullness(together("", stores));
-  // Of so few bytes even one that has them all is not that much fuller.
+  // With very little data, even a store that holds all of it stays within the threshold, so no tolerance applies.
   const tolerance = moves.length > 0 || most < stores.length ? most : null;
   const shared = shareOut(measure, "ratio", stores, (one) => known(fullness(one), "ratio", id), { tolerance });
   const mean = fullness(together("", stores));
@@ -105,7 +109,7 @@ function judged(
     })),
     ...(stores.length > 0 && { limits: { mean, low: Math.max(0, mean - margin), high: Math.min(1, mean + margin) } }),
   };
-  // By the balancer's own rule, which also minds one that is too empty, as a new one is.
+  // Uses the rule of Hadoop's balancer, which also flags under-utilized stores such as a newly added DataNode.
   if (moves.length > 0) return { ...balance, verdict: "skewed", plan: { ...previewOf(stores, moves, id), ...way } };
   return tolerance === null ? balance : { ...balance, verdict: "balanced" };
 }

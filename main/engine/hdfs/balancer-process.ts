@@ -2,16 +2,23 @@ import type { Probe } from "../../probe/probe";
 import { quote } from "../../ssh/quote";
 import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 
-/** Two arguments, which are read as one word from the process that has them, and from no shell that only quotes them. */
+/**
+ * Two arguments that identify the wrapper shell. The probe sees a process's arguments concatenated, so it matches the
+ * wrapper but not a shell that only quotes them.
+ */
 const mark = ["hdfs-balancer", "rounds"];
 
-/** Clients may write as unevenly as it evens out, for ever. A round moves up to 10 GB a DataNode, unless configured otherwise. */
+/**
+ * Limits the rounds, because client writes could unbalance the cluster as fast as the balancer fixes it. By default a
+ * round moves up to 10 GB per DataNode.
+ */
 export const mostRounds = 200;
 
 /**
- * The balancer of 3.4.3 dies at the beginning of its second round. It is started again after that, and only where the first one moved something.
+ * The Hadoop 3.4.3 balancer crashes at the start of its second round. This script restarts it after that crash, but
+ * only if the first round moved data.
  * ```
- * Dec 25, 2026, 1:04:39 AM          0                 2 MB            31.41 MB               2 MB                  2  hdfs://lab
+ * Dec 25, 2026, 1:04:39 AM 0 2 MB 31.41 MB 2 MB 2 hdfs://lab
  * org.apache.hadoop.metrics2.MetricsException: Metrics source Balancer-BP-1179706568-127.0.0.1-1798158863341 already exists!
  * ```
  */
@@ -23,10 +30,13 @@ export const rounds = [
   'grep -Eq " 0 +[0-9.,]+ [KMGTP]B .*hdfs://" "$log" || exit $code',
   `[ $((left -= 1)) -gt 0 ] || { echo "Not started again after ${mostRounds} rounds." >>"$log"; exit $code; }`,
   "done",
-  // On one line: of a process's arguments no more is read.
+  // The script must fit on one line, because the probe reads only the first line of a process's arguments.
 ].join("; ");
 
-/** `$0` is `hdfs`. A balancer that finds another at work, on whatever host, ends within seconds: then its words and its code are the script's. */
+/**
+ * Starts the balancer in the background; `$0` is the `hdfs` command. If a balancer is already running on any host, the
+ * new one exits within seconds, and the script returns its output and exit code.
+ */
 export const startDetached = `log=$(mktemp /var/tmp/hdfs-balancer.XXXXXX) || exit 1
 setsid ${quote(["/bin/sh", "-c", rounds, ...mark])} "$log" "$0" "$@" </dev/null >/dev/null 2>&1 &
 echo "log: $log"
@@ -35,7 +45,10 @@ for second in 1 2 3 4 5 6 7 8 9 10; do
  kill -0 $! 2>/dev/null || { tail -n 20 "$log"; wait $!; exit; }
 done`;
 
-/** The shell that keeps it going, else a balancer that somebody else started: whichever has to be ended to stop it. */
+/**
+ * Finds the process to kill in order to stop the balancer: Evenkeel's wrapper shell, or else a balancer started outside
+ * Evenkeel.
+ */
 export const balancerProbe: Probe<Liveness> = {
   ask: {
     kind: "read",

@@ -22,7 +22,7 @@ export function hdfsConsistency(snapshot: HdfsSnapshot): Consistency {
   const all = [...nameNodes, ...journalNodes, ...dataNodes];
   return {
     witnesses: [
-      // A standby tells only that it is none; each DataNode hears from both who is active.
+      // A standby reports only its own state. Each DataNode learns from both NameNodes which one is active.
       compareWitnesses(
         "hdfs/claim.active",
         [
@@ -73,7 +73,10 @@ function countBlocks(snapshot: HdfsSnapshot): DataStates {
   };
 }
 
-/** Who is active should hold the lock: each controller's host has read it from the first server of ZooKeeper that tells. */
+/**
+ * Checks that the active NameNode holds the election lock. Each failover controller's host reads the lock from the
+ * first ZooKeeper server that responds.
+ */
 function lockWitnesses(snapshot: HdfsSnapshot): Consistency["witnesses"] {
   const holder = (id: unknown): string | Sentence =>
     id === ""
@@ -95,7 +98,7 @@ function activeByOwnWord(snapshot: HdfsSnapshot): readonly { readonly member: st
   }));
 }
 
-/** The finding names the first few. */
+/** Lists the files with missing blocks. The finding names only the first few. */
 function lostFiles(snapshot: HdfsSnapshot): readonly FactTable[] {
   const answer = activeOf(snapshot)?.answer;
   if (answer?.kind !== "value" || answer.value.corruptFiles.length === 0) return [];
@@ -113,14 +116,14 @@ function lostFiles(snapshot: HdfsSnapshot): readonly FactTable[] {
 
 function activeSaidBy({ nameNodes }: HdfsSnapshot, { answer }: DataNode): ReturnType<typeof figureOf> {
   return figureOf(answer, "text", (view) => {
-    // Of one that no longer answers it keeps the last word for ever.
+    // A DataNode keeps reporting the last known state of a NameNode that has stopped responding.
     const active = view.nameNodes.filter(({ state, silentMs }) => state === "active" && silentMs < silentWatchMs);
     if (active.length === 0) return sentence("hdfs/knows-no-active");
     return active.map(({ address }) => nameNodes.find(({ site }) => isAt(site, address))?.member ?? address).join(", ");
   });
 }
 
-/** What was written last, by those that write it, keep it and take it over. */
+/** Lists the last transaction ID of every NameNode and JournalNode. */
 function transactionTable({ nameNodes, journalNodes }: HdfsSnapshot): FactTable {
   const told = [...nameNodes, ...journalNodes];
   return factTable({
@@ -152,7 +155,7 @@ function transactionTable({ nameNodes, journalNodes }: HdfsSnapshot): FactTable 
   });
 }
 
-/** The DataNodes as the active NameNode knows them. */
+/** Lists the DataNodes as reported by the active NameNode. */
 function dataNodeTable(snapshot: HdfsSnapshot): FactTable {
   const from = activeOf(snapshot)?.answer.evidence.id ?? "";
   const view = fileSystemOf(snapshot);

@@ -6,44 +6,50 @@ import { parseBeans } from "../shared/hadoop/beans";
 
 export interface Volume {
   readonly directory: string;
-  /** `DISK`, `SSD`, `ARCHIVE`: blocks are moved only among those of one kind. */
+  /** The storage type: `DISK`, `SSD` or `ARCHIVE`. Blocks are moved only between volumes of the same type. */
   readonly kind: string;
   readonly usedBytes: number;
   readonly freeBytes: number;
-  /** Good for an estimate only: after the disk balancer the count drifts, even below zero (3.4.3). */
+  /** An estimate only: after the disk balancer has run, the count drifts and can even go negative (Hadoop 3.4.3). */
   readonly blocks: number;
 }
 
-/** The plan that its disk balancer was given last. */
+/** The last plan submitted to a DataNode's disk balancer. */
 export interface DiskPlan {
-  /** Empty where it was given none. */
+  /** Empty if no plan has been submitted. */
   readonly id: string;
   readonly isRunning: boolean;
   readonly movedBytes: number;
   readonly totalBytes: number;
 }
 
-/** A DataNode as it tells itself. */
+/** The status that a DataNode reports about itself. */
 export interface DataNodeView {
   readonly clusterId: string;
   readonly version: string | null;
-  /** As the NameNodes list it, `n1:9866`. */
+  /** The name under which the NameNodes list this DataNode, such as `n1:9866`. */
   readonly name: string;
   readonly transfers: number | null;
-  /** Lists of all its blocks that NameNodes have taken since it was started; without one they read none of them. */
+  /**
+   * Full block reports that NameNodes have accepted since this DataNode started. A NameNode does not use its replicas
+   * until it has received a report.
+   */
   readonly blockReports: number;
   readonly failedVolumes: readonly string[];
   readonly volumes: readonly Volume[];
-  /** Null where the disk balancer is switched off. */
+  /** Null if the disk balancer is disabled. */
   readonly diskPlan: DiskPlan | null;
-  /** The NameNodes that it reports to, as `n1:8020`. */
+  /** The NameNodes that this DataNode reports to, such as `n1:8020`. */
   readonly nameNodeAddresses: readonly string[];
-  /** What each NameNode answers to its heartbeats. Empty before 3.3.5, which report only when a heartbeat was sent. */
+  /**
+   * Each NameNode's last heartbeat response. Empty before Hadoop 3.3.5, where DataNodes report only when they sent a
+   * heartbeat.
+   */
   readonly nameNodes: readonly {
-    /** `n1:8020` */
+    /** The NameNode's address, such as `n1:8020`. */
     readonly address: string;
     readonly state: string;
-    /** Since its last answer. */
+    /** Time since the NameNode's last heartbeat response. */
     readonly silentMs: number;
   }[];
 }
@@ -85,6 +91,7 @@ export function parseDataNode(text: string): DataNodeView {
 }
 
 /**
+ * Parses the disk balancer status, for example:
  * ```
  * {"currentState":[{"sourcePath":"/data/1/hdfs/", …,"workItem":{"bytesToCopy":33554432,"bytesCopied":2097152}}],"result":"PLAN_UNDER_PROGRESS","planID":"5f0…
  * ```
@@ -93,7 +100,7 @@ function diskPlanIn(text: string): DiskPlan | null {
   if (text === "") return null;
   const status = parseJsonObject("what the disk balancer tells", text);
   const moves = status.objects("currentState").map((one) => one.object("workItem"));
-  // What is zero it leaves out.
+  // The DataNode omits counters that are zero.
   const sum = (name: string): number => moves.reduce((total, one) => total + one.countOrZero(name), 0);
   return {
     id: status.text("planID"),
@@ -103,7 +110,7 @@ function diskPlanIn(text: string): DiskPlan | null {
   };
 }
 
-/** Hadoop 2 has the name only in the title of a bean, `DataNodeActivity-n1-50010`. */
+/** Hadoop 2 exposes the DataNode's name only in a JMX bean name, such as `DataNodeActivity-n1-50010`. */
 function readName(info: JsonObject, activity: JsonObject | null): string {
   const [, host, port] = /DataNodeActivity-(.+)-(\d+)$/.exec(activity?.text("name") ?? "") ?? [];
   return `${info.textOrNull("DatanodeHostname") ?? host ?? info.text("DatanodeHostname")}:${info.textOrNull("DataPort") ?? port ?? info.text("DataPort")}`;

@@ -23,7 +23,7 @@ import { keyFilesSetting } from "./fencing";
 import { parseNameNode } from "./name-node";
 import { hdfsSettings, kindOf, mainClasses, webLogin, type DaemonKind, type HdfsSite } from "./settings";
 
-/** A NameNode as the configuration names it; its id is empty where there is only one. */
+/** A NameNode listed in the configuration. Its ID is empty if the cluster has only one NameNode. */
 interface ConfiguredNameNode {
   readonly id: string;
   readonly rpc: HadoopAddress;
@@ -34,9 +34,9 @@ interface Layout {
   readonly nameservice: string;
   readonly nameNodes: readonly ConfiguredNameNode[];
   readonly journalNodes: readonly HadoopAddress[];
-  /** Mostly called as the nameservice. */
+  /** The journal ID, which is usually the same as the nameservice. */
   readonly journal: string;
-  /** The web server of the SecondaryNameNode; its host is a wildcard unless one is configured. */
+  /** The SecondaryNameNode's web address. The host is a wildcard unless it is configured. */
   readonly secondary: HadoopAddress;
   readonly isSecured: boolean;
   readonly ports: typeof hadoop3Ports;
@@ -55,6 +55,7 @@ const hadoop2Ports = {
 };
 
 /**
+ * Reads a nameservice's topology from settings such as:
  * ```
  * dfs.nameservices = lab, dfs.ha.namenodes.lab = nn1,nn2, dfs.namenode.rpc-address.lab.nn1 = n1:8020
  * dfs.namenode.shared.edits.dir = qjournal://n1:8485;n2:8485;n3:8485/lab
@@ -91,7 +92,7 @@ export function layoutOf(
     nameNodes: nameNodes.filter(({ rpc }) => rpc.host !== ""),
     journalNodes: (journals?.split(";") ?? []).map((one) => addressIn(one, 8485)),
     journal,
-    // With high availability a SecondaryNameNode refuses to start, whatever is left of it in the configuration.
+    // A SecondaryNameNode refuses to start in an HA cluster, so any leftover address for it is ignored.
     secondary: addressIn(
       (ids.length > 0
         ? null
@@ -104,7 +105,7 @@ export function layoutOf(
   };
 }
 
-/** One empty name if the file system has no nameservice. */
+/** Returns the configured nameservices, or a single empty name if there are none. */
 function listNameservices({ setting }: HadoopConfiguration): readonly string[] {
   const names = listOf(setting("dfs.internal.nameservices") ?? setting("dfs.nameservices") ?? "");
   return names.length === 0 ? [""] : names;
@@ -234,7 +235,7 @@ function failoverSettings(
   nameservice: string,
 ): Pick<HdfsSite["settings"], "zooKeeperPort" | "zooKeepers" | "electionPath" | "fencingKeys"> {
   const told = (name: string): string | null => setting(`${name}.${nameservice}`) ?? setting(name);
-  // `z1:2181,z2:2181/hadoop`: every path lies below the one that follows the servers.
+  // The quorum may end in a chroot, as in `z1:2181,z2:2181/hadoop`. All znode paths are relative to it.
   const [, quorum = "", root = ""] = /^([^/]*)(.*?)\/?$/.exec(told("ha.zookeeper.quorum") ?? "") ?? [];
   const servers = listOf(quorum).map((one) => addressIn(one, hdfsSettings.zooKeeperPort.default));
   return {
@@ -245,7 +246,10 @@ function failoverSettings(
   };
 }
 
-/** Two of the NameNode's looks and ten heartbeats, whose time may have a unit: `3`, `3s`, `500ms`. */
+/**
+ * Computes the DataNode timeout: two recheck intervals plus ten heartbeat intervals. The heartbeat interval may have a
+ * unit: `3`, `3s`, `500ms`.
+ */
 function deadAfterMsIn({ setting }: HadoopConfiguration): number {
   const heartbeat = setting("dfs.heartbeat.interval") ?? "3";
   const unitMs = heartbeat.endsWith("ms") ? 1 : heartbeat.endsWith("m") ? 60_000 : 1_000;
@@ -254,26 +258,29 @@ function deadAfterMsIn({ setting }: HadoopConfiguration): number {
   return Number.isFinite(deadAfterMs) ? deadAfterMs : hdfsSettings.deadAfterMs.default;
 }
 
-/** `file:///data/1/name,[SSD]/data/2/name` */
+/** Returns the plain paths from directory settings such as `file:///data/1/name,[SSD]/data/2/name`. */
 function listDirectories({ setting }: HadoopConfiguration, names: readonly string[]): string {
   const paths = names.flatMap((name) => listOf(setting(name) ?? ""));
   return [...new Set(paths.map((path) => path.replace(/^(?:\[\w+\]\s*)?(?:file:(?:\/\/)?)?/, "")))].join(",");
 }
 
-/** `104857600` or `100m` */
+/** Parses a size such as `104857600` or `100m` into bytes. */
 function parseSize(text: string | null): number | null {
   const [, amount, unit = ""] = /^(\d+)([kmgt]?)$/i.exec(text ?? "") ?? [];
   return amount === undefined ? null : Number(amount) * 1024 ** ["", "k", "m", "g", "t"].indexOf(unit.toLowerCase());
 }
 
 interface Told {
-  /** As the NameNodes list it. */
+  /** The name under which the NameNodes list this DataNode. */
   readonly name?: string;
   readonly peers: readonly (readonly string[])[];
   readonly problems: readonly Sentence[];
 }
 
-/** NameNodes know the DataNodes, and a DataNode its own name. One that does not answer belongs to the cluster all the same. */
+/**
+ * Queries a NameNode for its DataNodes, or a DataNode for its own name. A daemon that does not respond is still added
+ * to the cluster.
+ */
 async function toldBy(ask: DiscoveryAsk, site: HdfsSite): Promise<Told> {
   const kind = kindOf(site);
   if (kind !== "namenode" && kind !== "datanode") return { peers: [], problems: [] };
@@ -296,7 +303,9 @@ function kindIn(argv: readonly string[]): DaemonKind {
 
 type Listening = Pick<HdfsSite["settings"], "host" | "port" | "httpPort" | "name" | "nameNodeId">;
 
-/** DataNodes and JournalNodes listen everywhere unless told otherwise; a NameNode at the one address that its configuration names. */
+/**
+ * By default, DataNodes and JournalNodes listen on all interfaces. A NameNode listens only on its configured address.
+ */
 function listensAt(
   kind: DaemonKind,
   { setting }: HadoopConfiguration,

@@ -12,18 +12,20 @@ import {
 } from "../shared/zookeeper-status";
 import type { HdfsSite } from "./settings";
 
-/** A server of ZooKeeper as the host of a failover controller meets it. */
+/** A ZooKeeper server as seen from a failover controller's host. */
 export interface ElectionServer {
   readonly name: string;
   readonly state: ZooKeeperState;
   readonly answer: Reading<unknown>;
-  /** The id of the NameNode whose controller holds the lock; empty where none does. */
+  /** The ID of the NameNode whose failover controller holds the lock; empty if the lock is free. */
   readonly lock: Reading<unknown>;
-  /** The id of the one that was active last, which whoever wins the lock has to fence; empty where there is none. */
+  /** The ID of the last active NameNode, which the next lock holder must fence; empty if there is none. */
   readonly lastActive: Reading<unknown>;
 }
 
-/** Asked from the controller's own host, so that they meet what it meets.  */
+/**
+ * These probes run from the failover controller's own host, so they have the same view of ZooKeeper as the controller.
+ */
 export function electionProbes({ settings }: HdfsSite): Probes {
   const parent = `${settings.electionPath}/${settings.nameservice}`;
   const probes = listOf(settings.zooKeepers).flatMap((name, at) => {
@@ -58,7 +60,10 @@ export function electionServers(
 
 const noSuchZnode = -101;
 
-/** `{"error":0,"data":"0a036c616212036e6e311a02683120d43e28d33e"}`: nameservice, id of the NameNode, host and ports. */
+/**
+ * Returns the NameNode ID stored in the lock znode. The data encodes the nameservice, NameNode ID, host and ports:
+ * `{"error":0,"data":"0a036c616212036e6e311a02683120d43e28d33e"}`.
+ */
 function parseLock(text: string): string {
   const what = "the lock in ZooKeeper";
   const answer = parseJsonObject(what, text);

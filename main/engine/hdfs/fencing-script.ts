@@ -7,14 +7,14 @@ import type { HdfsSite } from "./settings";
 
 const wantedSettings = ["dfs.ha.fencing.*", "dfs.ha.automatic-failover.enabled*", "dfs.namenode.handler.count"];
 
-/** Where sshd may take keys from beside the account's own files. */
+/** Prints the sources of authorized keys that sshd is configured with, which may go beyond the account's own files. */
 const keySources = `for file in /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf; do
  if [ -r "$file" ]; then while read -r word rest || [ "$word" ]; do
   case $word in [Aa]uthorized[Kk]eys[Ff]ile) echo "source $rest" ;; [Aa]uthorized[Kk]eys[Cc]ommand) [ "$rest" = none ] || echo "source command" ;; esac
  done <"$file"; elif [ -e "$file" ] || [ ! -r "\${file%/*}" -a -e "\${file%/*}" ]; then echo "source closed"; fi
 done`;
 
-/** Of each key neither its options nor its comment. */
+/** Prints the account's authorized keys without their options and comments. */
 const authorizedKeys = (account: string): string => `while IFS=: read -r name _ _ _ _ home _; do
  [ "$name" = ${quote([account])} ] && [ -x "$home" ] && { [ -x "$home/.ssh" ] || [ ! -e "$home/.ssh" ]; } || continue
  echo "home seen"
@@ -25,7 +25,7 @@ const authorizedKeys = (account: string): string => `while IFS=: read -r name _ 
  done
 done </etc/passwd`;
 
-/** By the shell's builtins alone, and without opening a private key. */
+/** Builds the script that reads the fencing setup. It uses only shell builtins and never opens a private key. */
 export function fencingScript(settings: HdfsSite["settings"]): string {
   const { fencingKeys, account } = settings;
   const configurationDirectory = hostPath(controlOf(settings.control), settings.configurationDirectory);

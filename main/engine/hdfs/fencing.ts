@@ -4,29 +4,29 @@ import { listOf, parseConfiguration, isWord } from "../shared/hadoop/configurati
 import { fencingScript } from "./fencing-script";
 import type { HdfsSite } from "./settings";
 
-/** What a failover rests on, by the files of one NameNode's host. */
+/** The failover and fencing setup, read from the files on one NameNode's host. */
 export interface Fencing {
   readonly isAutomatic: boolean;
   /**
-   * How this host's failover controller makes sure that the other NameNode writes no more, in the order in which it tries. Of a command the
-   * program alone: power switches are given their passwords as arguments.
+   * The fencing methods that this host's failover controller tries, in order, to stop the other NameNode from writing.
+   * Shell methods include only the program name, because power switch tools take passwords as arguments.
    */
   readonly methods: readonly string[];
-  /** Kinds of the keys that this host's sshd shows, as `ed25519`. */
+  /** The types of this host's SSH host keys, such as `ed25519`. */
   readonly hostKeys: readonly string[];
-  /** No key file is named for `sshfence`, or one that is proven not to be there. */
+  /** True if no key file is configured for `sshfence`, or a configured file is known to be missing. */
   readonly lacksKey: boolean;
-  /** Of each key of `sshfence`; null where no .pub file beside it could be read. */
+  /** The public key for each `sshfence` key file; null if its .pub file could not be read. */
   readonly publicKeys: readonly (string | null)[];
-  /** With which the account of HDFS is let in here; `areAll` where sshd has no other source. */
+  /** The keys authorized for the HDFS account on this host. `areAll` is true if sshd has no other source of keys. */
   readonly authorized: { readonly keys: readonly string[]; readonly areAll: boolean };
-  /** For the calls of clients, which stands in the same files; null where it is no number. */
+  /** The number of client RPC handlers, read from the same files; null if the setting is not a number. */
   readonly handlers: number | null;
 }
 
 export const keyFilesSetting = "dfs.ha.fencing.ssh.private-key-files";
 
-/** Of a file that changes when somebody edits it. */
+/** The files change only when an administrator edits them, so a long interval is enough. */
 const everyMs = 60_000;
 const defaultHandlers = 10;
 
@@ -36,6 +36,7 @@ export function fencingProbe({ settings }: HdfsSite): Probe<Fencing> {
 }
 
 /**
+ * Parses the output of the fencing script, for example:
  * ```
  * key /etc/ssh/ssh_host_ed25519_key.pub
  * public /home/hdfs/.ssh/id_ecdsa AAAAE2VjZHNh…
@@ -87,19 +88,22 @@ const isInHome = (file: string): boolean => /^(?:%h\/)?\.ssh\/authorized_keys2?$
 const isSsh = (method: string): boolean => /^sshfence\b/.test(method);
 const doesNothing = (method: string): boolean => /^shell\((?:(?:\/usr)?\/bin\/)?(?:true|:|exit 0)\)$/.test(method);
 
-/** Why `sshfence` cannot log in to the other's host: it is a Java client that wants every key file, and knows no ed25519 host key (Hadoop 3.4). */
+/**
+ * Returns the reason why `sshfence` cannot log in to the other NameNode's host, or null. Its Java SSH client requires
+ * every key file to exist and does not support ed25519 host keys (Hadoop 3.4).
+ */
 export function whyNoSsh({ lacksKey }: Fencing, other: Reading<Fencing>): SshFault | null {
   if (lacksKey) return "own-key";
   const hostKeys = other.kind === "value" ? other.value.hostKeys : [];
   return hostKeys.length > 0 && hostKeys.every((kind) => kind === "ed25519") ? "host-key" : null;
 }
 
-/** Without another method after an `sshfence` that fails nobody ever takes over. */
+/** If `sshfence` is the only method and it fails, the standby never takes over. */
 export function worksWithoutSsh({ methods }: Fencing): boolean {
   return methods.length === 0 || !methods.every(isSsh);
 }
 
-/** The first method that can succeed, where it does so without having ended anybody. */
+/** Returns the first usable fencing method if it is a no-op such as `shell(/bin/true)`, otherwise null. */
 export function idleMethod(own: Fencing, other: Reading<Fencing>): string | null {
   const first = own.methods.find((method) => !isSsh(method) || whyNoSsh(own, other) === null);
   return first !== undefined && doesNothing(first) ? first : null;
@@ -107,13 +111,16 @@ export function idleMethod(own: Fencing, other: Reading<Fencing>): string | null
 
 export const usesSsh = ({ methods }: Fencing): boolean => methods.some(isSsh);
 
-/** Whether a key of `sshfence` stands in the authorized_keys of the other's host, or why files do not tell. Only a login would prove more. */
+/**
+ * Returns whether an `sshfence` key is in authorized_keys on the other NameNode's host, or a message if the files are
+ * inconclusive. Only an actual login would prove that the key works.
+ */
 export function isKeyListed(
   { methods, publicKeys }: Fencing,
   { fencing, site }: { readonly fencing: Reading<Fencing>; readonly site: HdfsSite },
 ): boolean | Sentence {
   if (fencing.kind !== "value") return fencing.reason;
-  // `sshfence(root:22)`
+  // A method may name another user, as in `sshfence(root:22)`.
   const named = methods.flatMap((method) => /^sshfence\(([^:)]+)/.exec(method)?.[1] ?? []);
   const account = named.find((one) => one !== site.settings.account) ?? site.settings.account;
   const unread = sentence("hdfs/authorized-keys-unread", { account, node: site.node });

@@ -8,10 +8,13 @@ import {
   type NameNode,
 } from "./snapshot";
 
-/** What Hadoop's balancer calls balanced: none is fuller or emptier than all together by more than so many points. */
+/**
+ * The threshold of Hadoop's balancer: a cluster is balanced if every node's utilization is within this many percentage
+ * points of the mean.
+ */
 export const allowedPoints = 10;
 
-/** A DataNode, a rack or a volume. */
+/** The space usage of a DataNode, a rack or a volume. */
 export interface Store {
   readonly member: string;
   readonly usedBytes: number;
@@ -36,13 +39,16 @@ export function fullness({ usedBytes, capacityBytes }: Store): number {
   return usedBytes / capacityBytes;
 }
 
-/** By how many points the one that is farthest from the mean is so. */
+/** Returns the largest deviation from the mean utilization, in percentage points. */
 export function pointsOff(stores: readonly Store[]): number {
   const mean = fullness(together("", stores));
   return 100 * Math.max(0, ...stores.map((one) => Math.abs(fullness(one) - mean)));
 }
 
-/** The least that has to move until each is within so many points of the mean. Hadoop's balancer has no dry run, and chooses its own pairs. */
+/**
+ * Estimates the minimum moves that bring every store within `points` percentage points of the mean. Hadoop's balancer
+ * has no dry run and chooses its own source and target pairs.
+ */
 export function movesAmong(stores: readonly Store[], points: number): readonly Move[] {
   const [above, below] = [sideOf(stores, points, 1), sideOf(stores, points, -1)];
   const totalBytes = Math.max(...[above, below].map((side) => sum(side.map(({ mustBytes }) => mustBytes))));
@@ -61,12 +67,12 @@ export function movesAmong(stores: readonly Store[], points: number): readonly M
 
 interface Off {
   readonly store: Store;
-  /** What brings it within the points, and what to the mean. */
+  /** `mustBytes` brings the store within the threshold; `mayBytes` brings it to the mean. */
   readonly mustBytes: number;
   readonly mayBytes: number;
 }
 
-/** Those above the mean, or below it, the farthest first. */
+/** Lists the stores above the mean (sign 1) or below it (sign -1), largest deviation first. */
 function sideOf(stores: readonly Store[], points: number, sign: 1 | -1): readonly Off[] {
   const mean = fullness(together("", stores));
   return stores
@@ -78,7 +84,9 @@ function sideOf(stores: readonly Store[], points: number, sign: 1 | -1): readonl
     .sort((one, other) => other.mayBytes - one.mayBytes);
 }
 
-/** Each has what it must; what the other side needs beyond that falls to the farthest. */
+/**
+ * Assigns each store its required bytes, then assigns the rest of `totalBytes` to the stores farthest from the mean.
+ */
 function sharedOut(side: readonly Off[], totalBytes: number): { readonly store: Store; bytes: number }[] {
   let restBytes = totalBytes - sum(side.map(({ mustBytes }) => mustBytes));
   return side.flatMap(({ store, mustBytes, mayBytes }) => {
@@ -92,7 +100,7 @@ export function bytesOf(moves: readonly Move[]): number {
   return sum(moves.map(({ bytes }) => bytes));
 }
 
-/** The DataNodes that take blocks, as the active NameNode knows them. */
+/** Lists the in-service DataNodes as reported by the active NameNode. */
 export function storesOf(
   snapshot: HdfsSnapshot,
 ): readonly (Store & { readonly rack: string; readonly remainingBytes: number })[] {
@@ -103,12 +111,12 @@ export function storesOf(
   });
 }
 
-/** Null where no active NameNode tells. */
+/** Returns null if there is no report from an active NameNode. */
 export function leftToMoveBytes(snapshot: HdfsSnapshot): number | null {
   return fileSystemOf(snapshot) === null ? null : bytesOf(movesAmong(storesOf(snapshot), allowedPoints));
 }
 
-/** The volumes of that kind of storage which is the least even on a DataNode; empty where it was not read. */
+/** Lists a DataNode's volumes of its most unbalanced storage type; empty if the DataNode could not be read. */
 export function volumesOf({ member, answer }: DataNode): readonly Store[] {
   const volumes = (answer.kind === "value" ? answer.value.volumes : [])
     .map(({ directory, kind, usedBytes, freeBytes, blocks }) => ({
@@ -127,7 +135,7 @@ export function diskPlanOf(daemon: AnyDaemon | null): DiskPlan | null {
   return daemon?.kind === "datanode" && daemon.answer.kind === "value" ? daemon.answer.value.diskPlan : null;
 }
 
-/** Balancers that run on the hosts of the NameNodes. */
+/** Lists the balancers running on the NameNode hosts. */
 export function balancersOf({
   nameNodes,
 }: HdfsSnapshot): readonly { readonly beside: NameNode; readonly pid: number }[] {

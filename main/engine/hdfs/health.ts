@@ -41,15 +41,15 @@ import { isAutomatic } from "./takeover";
 const usedWatchRatio = 0.8;
 const usedDegradedRatio = 0.9;
 const fullDataNodeRatio = 0.95;
-/** Twice the time after which a standby writes one. */
+/** Twice the default checkpoint interval of a standby NameNode. */
 const checkpointWatchMs = 2 * 3_600_000;
 
-/** A JournalNode is written to, and a DataNode taken, within two minutes after its start. */
+/** A JournalNode normally receives writes, and a DataNode registers, within two minutes of starting. */
 const startWatchMs = 5 * 60_000;
 
 const inMaintenance = "In Maintenance";
 
-/** One that was emptied first, or put into maintenance, is switched off on purpose. */
+/** A DataNode that is decommissioned or in maintenance may have been shut down on purpose. */
 function mayBeOff(state: string): boolean {
   return state === "Decommissioned" || state === inMaintenance;
 }
@@ -150,7 +150,7 @@ const rules: readonly Rule[] = [
     "hdfs/SpaceShort",
     "watch",
     ({ capacity: { totalBytes, remainingBytes } }) => {
-      // What others have put on the same disks is no room either.
+      // Uses the remaining space, because non-HDFS files on the same disks also reduce it.
       const ratio = totalBytes === 0 ? 0 : 1 - remainingBytes / totalBytes;
       if (ratio <= usedWatchRatio) return null;
       return {
@@ -164,7 +164,7 @@ const rules: readonly Rule[] = [
   ofFileSystem("hdfs/CheckpointOld", "watch", ({ checkpointAt }, takenAt) =>
     takenAt - checkpointAt > checkpointWatchMs ? { facts: { ageMs: takenAt - checkpointAt } } : null,
   ),
-  // Where its host shows that it is gone, that is told, and not also that it is silent.
+  // A DataNode that is stopped or hung has its own finding, so it is not also reported as dead or unresponsive.
   ofDataNodes("hdfs/DataNodeDead", "degraded", ({ isDead, state, silentMs }, isGone) =>
     isDead && !isGone && !mayBeOff(state) ? { silentMs } : null,
   ),
@@ -197,7 +197,7 @@ const rules: readonly Rule[] = [
     return { of: "liveness", facts: { active, serving: hasSingleNameNode(snapshot) ? "hdfs/only-namenode" : serving } };
   }),
   each("hdfs/FailoverControllerStopped", "degraded", ({ kind, standing }, snapshot) =>
-    // With automatic failover switched off it refuses to start.
+    // A failover controller refuses to start if automatic failover is disabled.
     kind === "zkfc" && standing.kind === "stopped" && isAutomatic(snapshot) !== false ? { of: "liveness" } : null,
   ),
   each("hdfs/JournalNodeStopped", "degraded", ({ kind, standing }) =>
@@ -219,7 +219,7 @@ const rules: readonly Rule[] = [
     const ageMs = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.ageMs : null;
     if (standing.kind !== "starting" || ageMs === null) return null;
     if (kind === "journalnode" && isEmptied(daemon)) return null;
-    // It reads its whole image first, and until then cannot take over.
+    // A starting NameNode cannot take over until it has loaded its entire fsimage.
     if (kind === "namenode") return { facts: { ageMs }, level: "watch" };
     return ageMs < startWatchMs ? null : { facts: { ageMs } };
   }),

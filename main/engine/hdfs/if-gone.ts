@@ -23,7 +23,7 @@ export function hdfsIfGone(snapshot: HdfsSnapshot, ended: ReadonlySet<string>): 
   const view = fileSystemOf(snapshot);
   if (active === null || view === null) return [];
   const heirs = snapshot.nameNodes.filter((one) => takesOver(snapshot, one) && !ended.has(one.member));
-  // Only with its whole host is it among those that have ended.
+  // The active NameNode is among the failed members only when the loss of its entire host is being assessed.
   const hindrances = heirs.map((heir) => (ended.has(active.member) ? hindranceOf(snapshot, heir, active) : null));
   const unhindered = heirs.filter((_, at) => hindrances[at] === null);
   const outcome = unhindered.length === 0 ? (hindrances[0] ?? null) : null;
@@ -50,21 +50,24 @@ export function hdfsIfGone(snapshot: HdfsSnapshot, ended: ReadonlySet<string>): 
   ];
 }
 
-/** What keeps one that would take over from a process from doing so when the whole host of that is gone. */
+/**
+ * Returns the reason why a standby that could take over after a process crash cannot do so if the active NameNode's
+ * entire host is down.
+ */
 function hindranceOf(snapshot: HdfsSnapshot, heir: NameNode, active: NameNode): Sentence | null {
   const facts = { heir: heir.member };
   if (losesElectionWith(snapshot, heir, active)) return sentence("hdfs/gone.no-election", facts);
   return needsOthersHost(heir) ? sentence("hdfs/gone.no-fencing", facts) : null;
 }
 
-/** Its blocks get their replicas back only where a DataNode is left for each, with room. */
+/** A failed DataNode's blocks are re-replicated only if enough DataNodes with enough free space remain. */
 function ofDataNodes(snapshot: HdfsSnapshot, view: NameNodeView, ended: ReadonlySet<string>): readonly IfGone[] {
   const running = snapshot.dataNodes.filter(({ standing }) => standing.kind === "running").map(({ member }) => member);
   const [replicas, replication] = [fewestReplicas(snapshot, view), replicationOf(snapshot)];
   const endingWith = endingAmong(running, ended);
   const away = new Set(dataNodesAway(snapshot).all);
   const stores = new Map(storesOf(snapshot).flatMap((one) => (away.has(one.member) ? [] : [[one.member, one]])));
-  // Those that end with it have no room to give, and their own blocks want some.
+  // DataNodes that fail at the same time offer no free space, and their own blocks need space too.
   const spareOf = (one: ReturnType<typeof storesOf>[number]): number =>
     ended.has(one.member) ? -one.usedBytes : one.remainingBytes;
   const roomBytes = [...stores.values()].reduce((sum, one) => sum + spareOf(one), 0);
@@ -80,7 +83,10 @@ function ofDataNodes(snapshot: HdfsSnapshot, view: NameNodeView, ended: Readonly
   });
 }
 
-/** The other one takes the role from a NameNode without a failover controller as if that had ended; where nobody can, it goes on, with nobody behind it. */
+/**
+ * If the active NameNode loses its failover controller, the standby takes over as if that NameNode had failed. If no
+ * standby can take over, the active NameNode keeps running without failover protection.
+ */
 function ofControllers(snapshot: HdfsSnapshot, ofNameNodes: readonly IfGone[]): readonly IfGone[] {
   return snapshot.nameNodes.flatMap((one) => {
     const controller = controllerOf(snapshot, one);
@@ -91,7 +97,7 @@ function ofControllers(snapshot: HdfsSnapshot, ofNameNodes: readonly IfGone[]): 
   });
 }
 
-/** Without enough of them the active NameNode ends by itself. */
+/** The active NameNode shuts down if it loses the JournalNode quorum. */
 function ofJournals(snapshot: HdfsSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const journals = journalsInSync(snapshot).map(({ member }) => member);
   const needs = journalQuorum(snapshot);
@@ -104,7 +110,7 @@ function ofJournals(snapshot: HdfsSnapshot, ended: ReadonlySet<string>): readonl
   });
 }
 
-/** How many of these would end with one of them. */
+/** Returns a function that counts how many of `members` would be down if the given member also failed. */
 function endingAmong(members: readonly string[], ended: ReadonlySet<string>): (member: string) => number {
   const others = members.filter((one) => ended.has(one)).length;
   return (member) => others + (ended.has(member) ? 0 : 1);

@@ -35,7 +35,10 @@ import { hdfsIfGone } from "./if-gone";
 import { hdfsTolerance } from "./tolerance";
 import { hdfsVersions } from "./versions";
 
-/** HDFS with or without high availability, over its daemons' beans and Hadoop's own protocol; no JVM is started. */
+/**
+ * The engine for HDFS with or without high availability. It monitors the daemons over JMX and Hadoop RPC, without
+ * starting a JVM.
+ */
 export const hdfs = defineEngine({
   id: "hdfs",
   settings: hdfsSettings,

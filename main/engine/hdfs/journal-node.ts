@@ -5,28 +5,28 @@ import { readOptional } from "../../probe/parse/optional";
 import { NotThere } from "../../probe/probe";
 import { parseBeans } from "../shared/hadoop/beans";
 
-/** What a journal is marked with, so that it takes the transactions of no other file system. */
+/** The storage info that ties a journal to one file system, so that it rejects transactions from any other. */
 export interface JournalMark {
   readonly clusterId: string;
   readonly createdAt: number;
   readonly namespaceId: number;
-  /** Negative, and smaller with each newer layout. */
+  /** A negative number that decreases with each new layout. */
   readonly layoutVersion: number;
 }
 
-/** One JournalNode's own journal of this cluster. */
+/** The status of this cluster's journal on one JournalNode. */
 export interface JournalView {
   readonly clusterId: string;
-  /** Null where it keeps several journals, which it does not tell apart. */
+  /** Null if the JournalNode hosts several journals, because it does not report which storage info belongs to which. */
   readonly mark: JournalMark | null;
-  /** Reported since 3.3. */
+  /** Reported since Hadoop 3.3. */
   readonly version: string | null;
   readonly transaction: number;
-  /** Transactions that it was given since it was started: until the next segment begins it is given none. */
+  /** Transactions written since the JournalNode started. It receives none until the next edit log segment starts. */
   readonly taken: number;
-  /** Transactions that the writer had written elsewhere when it last wrote here. */
+  /** How many transactions this JournalNode was behind at the NameNode's last write to it. */
   readonly lag: number;
-  /** The epoch it has promised to the newest writer; who comes with an older one is refused. */
+  /** The epoch promised to the newest writer. Writers with an older epoch are rejected. */
   readonly epoch: number;
   readonly syncMs: number | null;
 }
@@ -54,7 +54,7 @@ export function parseJournal(name: string): (text: string) => JournalView {
 }
 
 /**
- * False where it was asked for a journal that it has no directory of, as after the loss of its disk.
+ * Returns false if the JournalNode has no directory for the requested journal, for example after a disk loss.
  * ```
  * {"lab":{"Formatted":"false"}}
  * ```
@@ -65,6 +65,7 @@ function isFormatted(info: JsonObject, name: string): boolean {
 }
 
 /**
+ * Parses a journal's storage info, for example:
  * ```
  * {ClusterId=CID-lab, CreationTime=1798029659402, NamespaceId=918418842, LayoutVersion=-67}
  * ```

@@ -1,16 +1,22 @@
 import { activeAmong, isAt, silentWatchMs, type DataNode, type HdfsSnapshot, type NameNode } from "./snapshot";
 
-/** A NameNode that neither this desktop nor the DataNodes reach. That proves no more than that it serves nobody here. */
+/**
+ * A NameNode that neither Evenkeel nor the DataNodes can reach. This proves only that it is not serving them, not that
+ * it is down.
+ */
 export interface Lost {
   readonly nameNode: NameNode;
-  /** Since the last DataNode heard from it. */
+  /** Time since any DataNode last had a response from this NameNode. */
   readonly silentMs: number;
   readonly witnesses: readonly DataNode[];
 }
 
 const lostAfterMs = 2 * silentWatchMs;
 
-/** Null where a NameNode is seen to be active, a DataNode still hears from it, or too few tell. */
+/**
+ * Returns null if a NameNode is known to be active, a DataNode still reaches the unreachable one, or too few DataNodes
+ * confirm the loss.
+ */
 export function lostNameNode(snapshot: HdfsSnapshot): Lost | null {
   const { nameNodes, dataNodes } = snapshot;
   const read = ["standby", "observer", "starting", "stopped"];
@@ -18,7 +24,7 @@ export function lostNameNode(snapshot: HdfsSnapshot): Lost | null {
   if (nameNode?.standing.kind !== "unseen" || nameNode.reachability.state === "reachable") return null;
   if (others.length > 0 || activeAmong(snapshot).length > 0) return null;
   const silentMs = Math.min(...dataNodes.map((one) => silenceOf(one, nameNode)));
-  // One that hears from no NameNode may be cut off itself.
+  // Ignores DataNodes that reach no NameNode at all, because they may be partitioned themselves.
   const witnesses = dataNodes.filter(
     (one) =>
       Number.isFinite(silenceOf(one, nameNode)) && nameNodes.some((other) => silenceOf(one, other) < silentWatchMs),
@@ -27,7 +33,9 @@ export function lostNameNode(snapshot: HdfsSnapshot): Lost | null {
   return isMost && silentMs >= lostAfterMs ? { nameNode, silentMs, witnesses } : null;
 }
 
-/** Infinity where it does not tell. */
+/**
+ * Returns the time since the NameNode last responded to this DataNode, or Infinity if the DataNode does not report it.
+ */
 function silenceOf({ answer }: DataNode, { site }: NameNode): number {
   const told = answer.kind === "value" ? answer.value.nameNodes : [];
   return told.find(({ address }) => isAt(site, address))?.silentMs ?? Infinity;

@@ -23,7 +23,7 @@ import {
 
 type Shown = string | number | boolean;
 
-/** One entry a daemon; each kind has figures of its own. */
+/** Returns one member per daemon. Each kind of daemon has its own metrics. */
 export function hdfsMembers(snapshot: HdfsSnapshot): readonly EngineMember[] {
   const { daemons, nameNodes } = snapshot;
   const emptied = emptiedRoles(snapshot);
@@ -35,7 +35,10 @@ export function hdfsMembers(snapshot: HdfsSnapshot): readonly EngineMember[] {
   }));
 }
 
-/** A DataNode does not know that it may be switched off, and keeps its blocks: the active NameNode alone tells. */
+/**
+ * Only the active NameNode reports that a DataNode is decommissioned. The DataNode itself does not know, and keeps its
+ * blocks.
+ */
 function emptiedRoles(snapshot: HdfsSnapshot): ReadonlyMap<string | null, Figure> {
   const answer = activeOf(snapshot)?.answer;
   if (answer?.kind !== "value") return new Map();

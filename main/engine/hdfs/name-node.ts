@@ -4,33 +4,42 @@ import { readOptional } from "../../probe/parse/optional";
 import { NotThere } from "../../probe/probe";
 import { loadIn, parseBeans, type Load } from "../shared/hadoop/beans";
 
-/** A NameNode as it tells itself; what it tells of blocks and DataNodes is right only where it is active. */
+/** The status that a NameNode reports. The block and DataNode data are accurate only on the active NameNode. */
 export interface NameNodeView extends Load {
   /** `active`, `standby`, `observer` or `initializing`. */
   readonly state: string;
   readonly clusterId: string;
-  /** As every DataNode names the directory of this file system, `BP-1671916698-127.0.0.1-1798029659402`. */
+  /**
+   * The block pool ID, which is also the name of this file system's directory on every DataNode, such as
+   * `BP-1671916698-127.0.0.1-1798029659402`.
+   */
   readonly blockPoolId: string;
   readonly version: string | null;
-  /** What it says of its safe mode; empty where it is in none. */
+  /** The NameNode's safe mode message; empty if safe mode is off. */
   readonly safeMode: string;
-  /** Blocks that were deleted since an upgrade began are kept until somebody ends it. */
+  /** True if an upgrade has not been finalized. Blocks deleted since the upgrade started stay on disk until it is. */
   readonly isUpgradeOpen: boolean;
   readonly startedAt: number | null;
   readonly checkpointAt: number;
-  /** What its next start has to replay. */
+  /** Transactions since the last checkpoint, which the NameNode must replay at its next start. */
   readonly uncheckpointedTransactions: number | null;
-  /** The last transaction it wrote, or took over from the JournalNodes. */
+  /** The last transaction that the NameNode wrote or loaded from the JournalNodes. */
   readonly transaction: number;
-  /** Of a standby, since it last took some over. */
+  /** On a standby, the time since it last loaded edits. */
   readonly sinceFollowedMs: number;
-  /** JournalNodes that take what it writes now; one that was away is written to again from the next segment on. */
+  /**
+   * The number of JournalNodes currently receiving this NameNode's writes. A JournalNode that was down rejoins at the
+   * next edit log segment.
+   */
   readonly writtenJournals: number;
-  /** How often an administrator has had it begin a new segment; the standby asks by another call. */
+  /**
+   * The number of `rollEdits` calls made by administrators. The standby rolls the log with a different RPC, which is
+   * not counted.
+   */
   readonly rollsAsked: number;
-  /** Each has handlers and a queue of its own. */
+  /** The RPC ports. Each has its own handlers and call queue. */
   readonly ports: readonly RpcPort[];
-  /** How much of the last minute went to garbage collection; null where it does not measure that. */
+  /** The fraction of the last minute spent in garbage collection; null if the NameNode does not measure it. */
   readonly pausedRatio: number | null;
   readonly files: number | null;
   /** Data and parity blocks of each enabled erasure coding policy; empty if no file is erasure coded. */
@@ -38,65 +47,77 @@ export interface NameNodeView extends Load {
   readonly blocks: {
     readonly total: number;
     readonly missing: number;
-    /** What it waits for in the safe mode after its start; until that ends it counts none as missing. */
+    /**
+     * Blocks that the NameNode is still waiting for in startup safe mode. It counts no blocks as missing until safe
+     * mode ends.
+     */
     readonly unreported: number;
     readonly corrupt: number;
-    /** Fewer replicas than they should have. */
+    /** Under-replicated blocks. */
     readonly lowRedundancy: number;
-    /** Scheduled for copying. They have left `lowRedundancy` although the new replicas do not exist yet. */
+    /**
+     * Blocks scheduled for replication. They are no longer counted in `lowRedundancy`, although the new replicas do not
+     * exist yet.
+     */
     readonly pending: number;
     /** Blocks and erasure-coded groups that cannot lose another DataNode. Replicas on decommissioning DataNodes do not count. */
     readonly lastReplica: number;
-    /** Enough replicas in too few racks; null where they are only counted among those with too few (3.4.3). */
+    /**
+     * Blocks with enough replicas but in too few racks; null if the NameNode counts them only as under-replicated
+     * (Hadoop 3.4.3).
+     */
     readonly misplaced: number | null;
   };
-  /** Files with blocks of which no good replica is left; of the first hundred such blocks. */
+  /** Files with blocks that have no healthy replica. The NameNode reports only the first 100 such blocks. */
   readonly corruptFiles: readonly { readonly path: string; readonly blocks: number }[];
   readonly capacity: { readonly totalBytes: number; readonly usedBytes: number; readonly remainingBytes: number };
   readonly dataNodes: readonly ListedDataNode[];
-  /** Volumes whose blocks were not reported since it became active. */
+  /** DataNode volumes that have not sent a block report since this NameNode became active. */
   readonly staleStorages: number;
-  /** Directories of its own that it can no longer write to. */
+  /** Metadata directories that the NameNode can no longer write to. */
   readonly failedDirectories: readonly string[];
 }
 
 interface RpcPort {
   readonly port: number;
   readonly waiting: number;
-  /** Handlers at work; null before 3.3.5. */
+  /** The number of busy handlers; null before Hadoop 3.3.5. */
   readonly handled: number | null;
   readonly queueMs: number;
 }
 
-/** A DataNode as a NameNode knows it. */
+/** A DataNode as reported by a NameNode. */
 export interface ListedDataNode {
-  /** `n1:9866` */
+  /** The host name and port, such as `n1:9866`. */
   readonly name: string;
-  /** The same by its address. */
+  /** The IP address and port. */
   readonly address: string;
   readonly rack: string;
   readonly isDead: boolean;
   readonly silentMs: number;
-  /** `In Service`, `Decommission In Progress`, `Decommissioned`, `In Maintenance` … */
+  /** The admin state, such as `In Service`, `Decommission In Progress`, `Decommissioned` or `In Maintenance`. */
   readonly state: string;
-  /** Null if it is dead, or reports unusable figures. */
+  /** Null if the DataNode is dead or its reported values are invalid. */
   readonly space: {
     readonly capacityBytes: number;
     readonly usedBytes: number;
     readonly remainingBytes: number;
   } | null;
   readonly blocks: number | null;
-  /** Of one that is being emptied, what has too few replicas elsewhere yet. */
+  /** On a decommissioning DataNode, the blocks that do not yet have enough replicas elsewhere. */
   readonly blocksToCopy: number;
   readonly failedVolumes: number;
 }
 
 const what = "what the NameNode tells";
 
-/** One that is cut off is called in sync until a call to it ends, a minute or two later; that it takes nothing shows at once. */
+/**
+ * The NameNode reports a partitioned JournalNode as in sync until an RPC to it times out, a minute or two later. Its
+ * lag reveals the problem immediately.
+ */
 const mostJournalLagMs = 10_000;
 
-/** One that still reads its image tells no more than how far it is. */
+/** Parses a NameNode's JMX response. A NameNode that is still loading its fsimage reports only its startup progress. */
 export function parseNameNode(text: string): NameNodeView {
   const beans = parseBeans(what, text);
   const { bean, beansLike } = beans;
@@ -162,7 +183,10 @@ function blocksIn(info: JsonObject, system: JsonObject, replicated: JsonObject |
   };
 }
 
-/** `"TotalECBlockGroups" : 12, "EnabledEcPolicies" : "RS-6-3-1024k, XOR-2-1-1024k"`. Without that list, Hadoop's default policy is assumed. */
+/**
+ * Reads the policies from a bean such as `"TotalECBlockGroups" : 12, "EnabledEcPolicies" : "RS-6-3-1024k,
+ * XOR-2-1-1024k"`. Assumes Hadoop's default policy if the list is absent.
+ */
 function listErasurePolicies(groups: JsonObject | null): NameNodeView["erasureCoding"] {
   if (groups === null || groups.countOrZero("TotalECBlockGroups") === 0) return [];
   const policies = groups.textOrNull("EnabledEcPolicies") ?? "RS-6-3-1024k";
@@ -172,7 +196,7 @@ function listErasurePolicies(groups: JsonObject | null): NameNodeView["erasureCo
   }));
 }
 
-/** A rolling upgrade is told apart from one for which all were stopped. */
+/** The NameNode reports rolling and non-rolling upgrades in different attributes. */
 function isUpgradeOpenIn(info: JsonObject): boolean {
   const isRolling = info.objectOrNull("RollingUpgradeStatus") !== null;
   return isRolling || (info.has("UpgradeFinalized") && !info.flag("UpgradeFinalized"));
@@ -191,7 +215,10 @@ function portIn(bean: JsonObject): RpcPort {
   };
 }
 
-/** One entry a block, in 3.4 with its file's number of replicas: `["blk_1073741832\t1\t/reports/march"]`. */
+/**
+ * The input has one entry per block. In Hadoop 3.4 it includes the file's replication factor:
+ * `["blk_1073741832\t1\t/reports/march"]`.
+ */
 function filesIn(text: string): NameNodeView["corruptFiles"] {
   const counts = new Map<string, number>();
   for (const entry of parseJsonObject(what, `{"blocks":${text}}`).texts("blocks")) {
@@ -202,6 +229,7 @@ function filesIn(text: string): NameNodeView["corruptFiles"] {
 }
 
 /**
+ * Reads the NameNode's list of live or dead DataNodes, for example:
  * ```
  * {"n1:9866":{"xferaddr":"198.18.5.81:9866","location":"/default-rack","lastContact":0,"adminState":"In Service","capacity":1046913024, …
  * {"n3:9866":{"lastContact":22,"decommissioned":false,"adminState":"In Service","xferaddr":"198.18.5.83:9866","location":"/default-rack"}}
@@ -216,7 +244,7 @@ function listed(nodes: JsonObject, isDead: boolean, emptying: JsonObject): reado
       rack: node.textOrNull("location") ?? "",
       isDead,
       silentMs: node.count("lastContact") * 1000,
-      // Hadoop 2 has only this flag for a dead DataNode.
+      // For a dead DataNode, Hadoop 2 reports only the `decommissioned` flag and no admin state.
       state:
         isDead && !node.has("adminState")
           ? node.flag("decommissioned")

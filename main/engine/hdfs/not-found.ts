@@ -1,25 +1,25 @@
 import type { DaemonKind } from "./settings";
 import { controllerOf, isAt, journalCount, silentWatchMs, type HdfsSnapshot } from "./snapshot";
 
-/** NameNodes that DataNodes report to and that are not in the inventory, by their addresses. */
+/** Returns the addresses of NameNodes that DataNodes report to but that are not in the inventory. */
 export function strangeNameNodes({ nameNodes, dataNodes }: HdfsSnapshot, isActive: boolean): readonly string[] {
   const told = dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodes : []));
   const others = new Set(
     dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodeAddresses : [])),
   );
-  // As many as are known are the same ones, known by other names.
+  // If the inventory has at least as many NameNodes, assume that they are the same ones under different names.
   if (others.size <= nameNodes.length) return [];
   return [...others].filter(
     (address) =>
       !nameNodes.some(({ site }) => isAt(site, address)) &&
-      // Before 3.3.5 DataNodes do not report which NameNode is active, so any may be.
+      // Before Hadoop 3.3.5, DataNodes do not report which NameNode is active, so any of them may be.
       (!isActive ||
         !told.some((one) => one.address === address) ||
         told.some((one) => one.address === address && one.state === "active" && one.silentMs < silentWatchMs)),
   );
 }
 
-/** Daemons that the cluster's own configuration and members tell of and that are not in the inventory. */
+/** Lists the daemons that the cluster's configuration or members refer to but that are not in the inventory. */
 export function notFound(snapshot: HdfsSnapshot): readonly { readonly kind: DaemonKind; readonly name: string }[] {
   const { nameNodes, journalNodes } = snapshot;
   const journals = new Set(nameNodes.flatMap(({ site }) => site.settings.journalNodes.split(",")));

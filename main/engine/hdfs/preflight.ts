@@ -3,7 +3,7 @@ import { alterReading, type PreflightSupport } from "../shared/preflight";
 import { activeOf, isAt, type HdfsSnapshot } from "./snapshot";
 import { isAutomatic } from "./takeover";
 
-/** Longer than the failover controllers are given to fence. */
+/** The simulated outage lasts longer than the time that the failover controllers are allowed for fencing. */
 const silentMs = 600_000;
 
 export const hdfsPreflight: PreflightSupport<HdfsSnapshot> = {

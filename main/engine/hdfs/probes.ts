@@ -20,17 +20,18 @@ import { parseSecondary, type SecondaryView } from "./secondary";
 import { journalOf, kindOf, mainClasses, rpcLogin, webLogin, type HdfsSite } from "./settings";
 import { createFreeSpaceProbe, createStoredIdsProbe } from "./storage";
 
-/** What a NameNode says of whether it could take over; no bean has it. */
+/** A NameNode's own report of whether it is ready to become active. This is not available over JMX. */
 export interface Readiness {
   readonly state: string;
-  /** Null where it could. */
+  /** The reason why the NameNode is not ready; null if it is ready. */
   readonly notReady: string | null;
 }
 
 const states = ["initializing", "active", "standby", "observer", "stopping"];
 
 /**
- * The answer of `getServiceStatus`: state, whether it is ready to become active, and why not.
+ * Parses the response of `getServiceStatus`: the state, whether the NameNode is ready to become active, and the reason
+ * if not.
  * ```
  * {"1":2,"2":1}
  * ```
@@ -42,15 +43,19 @@ export function parseReadiness(text: string): Readiness {
   return { state, notReady: answer.countOrZero("2") === 1 ? null : (answer.textOrNull("3") ?? "") };
 }
 
-/** Why a failover controller keeps a NameNode out of every election; null where it says that all is well, or nothing. */
+/**
+ * Returns the health check error for which a failover controller excludes its NameNode from elections; null if the
+ * check passed or gave no result.
+ */
 export function whyUnfit(health: Reading<true> | null): string | null {
-  // `HealthCheckFailedException: The NameNode has no resources available`
+  // Example: `HealthCheckFailedException: The NameNode has no resources available`
   const problem = health?.kind === "failed" ? String(health.reason.facts["problem"] ?? "") : "";
   return /^HealthCheckFailedException: (.*)/.exec(problem)?.[1] ?? null;
 }
 
 /**
- * A failover controller has no web server. Its own port says so, and that is how it is known to answer:
+ * A failover controller has no web server, but its RPC port replies to an HTTP request with this text, which shows that
+ * it is responsive:
  * ```
  * It looks like you are making an HTTP request to a Hadoop IPC port. This is not the correct port for the web interface on this daemon.
  * ```
@@ -61,7 +66,7 @@ export function parseController(text: string): true {
   throw new ParseError("what the failover controller answers", text);
 }
 
-/** Whether a NameNode has an image of the file system to start from; it matters where it is stopped. */
+/** Checks whether a NameNode has an fsimage to start from. This matters when the NameNode is stopped. */
 function imageProbe({ settings }: HdfsSite): Probe<boolean> {
   const script = `for directory in ${quote(listOf(settings.nameDirectories))}; do
  if [ -e "$directory/current/VERSION" ]; then echo image
@@ -70,7 +75,7 @@ done`;
   return { ask: { kind: "read", script }, parse: parseImage, everyMs: 10_000 };
 }
 
-/** One line a directory: `image`, `empty` or, where this login may not look into it, `closed`. */
+/** Parses one line per directory: `image`, `empty`, or `closed` if the SSH user cannot access it. */
 export function parseImage(text: string): boolean {
   const told = text.trim().split("\n");
   if (told.includes("image")) return true;
@@ -81,7 +86,7 @@ export function parseImage(text: string): boolean {
 
 export const dataNodeProtocol = "org.apache.hadoop.hdfs.protocol.ClientDatanodeProtocol";
 
-/** `{"1":104857600}` */
+/** Reads a DataNode's balancer bandwidth limit. The response looks like `{"1":104857600}`. */
 function bandwidthProbe(site: HdfsSite): Probe<number> {
   return {
     ask: { kind: "hadoop", login: rpcLogin(site), protocol: dataNodeProtocol, method: "getBalancerBandwidth" },
@@ -90,24 +95,27 @@ function bandwidthProbe(site: HdfsSite): Probe<number> {
   };
 }
 
-/** Each kind of daemon is asked what it knows; what a member is not asked is absent. */
+/** The probes of an HDFS daemon. Probes that do not apply to its kind are absent. */
 export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<Activity>;
   readonly nameNode?: Probe<NameNodeView>;
   readonly readiness?: Probe<Readiness>;
-  /** The question that its failover controller puts every second. */
+  /** The health check that the NameNode's failover controller runs every second. */
   readonly health?: Probe<true>;
   readonly keeper?: Probe<Keeper>;
   readonly excluded?: Probe<readonly string[]>;
   readonly controller?: Probe<true>;
-  /** Addresses of ZooKeeper's servers that its host is connected to; it tells nobody whether it has a session. */
+  /**
+   * The ZooKeeper addresses that the failover controller's host is connected to. The controller does not expose its
+   * session state.
+   */
   readonly zooKeepers?: Probe<readonly string[]>;
   readonly fencing?: Probe<Fencing>;
   readonly image?: Probe<boolean>;
-  /** Hadoop's balancer on the host of a NameNode. */
+  /** The balancer process on a NameNode's host. */
   readonly balancer?: Probe<Liveness>;
-  /** Bytes a second that a DataNode spends on it at most. */
+  /** The DataNode's balancer bandwidth limit, in bytes per second. */
   readonly bandwidth?: Probe<number>;
   readonly freeBytes?: Probe<number>;
   readonly storedIds?: Probe<readonly string[]>;
@@ -116,7 +124,7 @@ export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly dataNode?: Probe<DataNodeView>;
 }
 
-/** The beans of a NameNode have half a kilobyte for each DataNode. */
+/** A NameNode's JMX response grows by about 500 bytes per DataNode. */
 const mostBeansBytes = 16 << 20;
 
 export function hdfsProbes(site: HdfsSite): HdfsProbes {
@@ -137,7 +145,8 @@ export function hdfsProbes(site: HdfsSite): HdfsProbes {
       return {
         ...shared,
         nameNode: beans(parseNameNode),
-        // With Kerberos it takes a ticket, which only a program on a host with one has. The only NameNode of a cluster has no id, and refuses.
+        // These RPCs are skipped with Kerberos, because only a program on a cluster host can present a ticket. They are
+        // also skipped for a non-HA NameNode (one without an ID), which rejects them.
         ...(!site.settings.kerberos &&
           site.settings.nameNodeId !== "" && {
             readiness: askedAsController(site, "getServiceStatus", parseReadiness),

@@ -2,7 +2,7 @@ import type { HadoopLogin, HttpLogin } from "../../probe/probe";
 import type { SettingFields, Site } from "../engine";
 import { tlsOf, tlsSettings } from "../shared/tls";
 
-/** The kinds of daemons that HDFS consists of, by the main class of each. */
+/** The Java main class of each kind of HDFS daemon. */
 export const mainClasses = {
   namenode: "org.apache.hadoop.hdfs.server.namenode.NameNode",
   zkfc: "org.apache.hadoop.hdfs.tools.DFSZKFailoverController",
@@ -12,7 +12,7 @@ export const mainClasses = {
 } as const;
 export type DaemonKind = keyof typeof mainClasses;
 
-/** What people call them. */
+/** The display name of each kind of daemon. */
 export const serviceNames: Readonly<Record<DaemonKind, string>> = {
   namenode: "NameNode",
   zkfc: "ZKFC",
@@ -21,55 +21,58 @@ export const serviceNames: Readonly<Record<DaemonKind, string>> = {
   secondarynamenode: "SecondaryNameNode",
 };
 
-/** What is known of one daemon; discovery fills it in. */
+/** The settings of one daemon, filled in by discovery. */
 export const hdfsSettings = {
   /** `namenode`, `zkfc`, `journalnode`, `datanode` or `secondarynamenode`. */
   kind: { kind: "text", default: null },
-  /** Where it listens, as seen from its own host: a NameNode only at the address that its configuration names. */
+  /** The address to connect to from the daemon's own host. A NameNode listens only on its configured address. */
   host: { kind: "text", default: "127.0.0.1" },
-  /** Of Hadoop's own protocol. */
+  /** The Hadoop RPC port. */
   port: { kind: "number", default: null },
-  /** Of its web server; 0 for a failover controller, which has none. */
+  /** The web server port; 0 for a failover controller, which has no web server. */
   httpPort: { kind: "number", default: 0 },
   ...tlsSettings,
-  /** The address that the others know it by, as `n1:8020`. */
+  /** The address by which other daemons refer to this one, such as `n1:8020`. */
   name: { kind: "text", default: "" },
-  /** Of a NameNode and its failover controller, the id in the configuration, as `nn1`. */
+  /** For a NameNode or its failover controller, the NameNode ID in the configuration, such as `nn1`. */
   nameNodeId: { kind: "text", default: "" },
   nameservice: { kind: "text", default: "" },
-  /** Where the transactions are kept, as `n1:8485,n2:8485,n3:8485`; empty where there is no shared journal. */
+  /** The JournalNode addresses, such as `n1:8485,n2:8485,n3:8485`; empty if there is no shared journal. */
   journalNodes: { kind: "text", default: "" },
-  /** What the JournalNodes call the journal of this file system; empty where that is the nameservice. */
+  /** This file system's journal ID on the JournalNodes; empty if it is the same as the nameservice. */
   journal: { kind: "text", default: "" },
   /** With federation, the NameNodes of the other nameservices, which share the DataNodes. */
   otherNameNodes: { kind: "text", default: "" },
-  /** Replicas of a block where its file asks for no other number. */
+  /** The default replication factor. */
   replication: { kind: "number", default: 3 },
-  /** The cluster wants Kerberos tickets. */
+  /** True if the cluster requires Kerberos authentication. */
   kerberos: { kind: "flag", default: false },
-  /** Of ZooKeeper, which failover controllers are connected to. */
+  /** The ZooKeeper client port that the failover controllers connect to. */
   zooKeeperPort: { kind: "number", default: 2181 },
-  /** Its servers, as `z1:2181,z2:2181,z3:2181`; empty where they are not to be asked. */
+  /** The ZooKeeper servers, such as `z1:2181,z2:2181,z3:2181`. If empty, ZooKeeper is not queried. */
   zooKeepers: { kind: "text", default: "" },
-  /** The znode below which the failover controllers elect. */
+  /** The parent znode of the failover controllers' election. */
   electionPath: { kind: "text", default: "/hadoop-ha" },
-  /** The files with which `sshfence` logs in. */
+  /** The private key files that `sshfence` logs in with. */
   fencingKeys: { kind: "text", default: "" },
-  /** A DataNode that was silent for so long is declared dead. */
+  /** The NameNode declares a DataNode dead after this long without a heartbeat. */
   deadAfterMs: { kind: "number", default: 630_000 },
   configurationDirectory: { kind: "text", default: "" },
-  /** Where the DataNodes stand that are to be emptied; empty where none is configured, or it is no list of lines. */
+  /**
+   * The file that lists the DataNodes to decommission; empty if none is configured or it is not in the
+   * one-host-per-line format.
+   */
   excludeFile: { kind: "text", default: "" },
-  /** Of a NameNode, where it keeps the names of all files, as `/data/1/name,/data/2/name`. */
+  /** A NameNode's metadata directories, such as `/data/1/name,/data/2/name`. */
   nameDirectories: { kind: "text", default: "" },
-  /** A NameNode with less free space enters safe mode. */
+  /** A NameNode enters safe mode if its free disk space falls below this value. */
   reservedBytes: { kind: "number", default: 104_857_600 },
-  /** Of a DataNode, where it stores blocks. */
+  /** A DataNode's block storage directories. */
   dataDirectories: { kind: "text", default: "" },
-  /** The command line of HDFS, as `/usr/bin/hdfs`. */
+  /** The path of the `hdfs` command, such as `/usr/bin/hdfs`. */
   tool: { kind: "text", default: "" },
   account: { kind: "text", default: "hdfs" },
-  /** What starts and stops it, such as `systemd:hadoop-hdfs-namenode.service`. */
+  /** The service manager unit that starts and stops the daemon, such as `systemd:hadoop-hdfs-namenode.service`. */
   control: { kind: "text", default: "" },
   logFile: { kind: "text", default: "" },
 } as const satisfies SettingFields;

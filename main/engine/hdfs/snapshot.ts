@@ -20,24 +20,24 @@ type Daemon = AnyHadoopDaemon<HdfsSite>;
 export interface NameNode extends Daemon {
   readonly kind: "namenode";
   readonly answer: Reading<NameNodeView>;
-  /** Null where it takes a ticket to ask. */
+  /** Null if the RPC is unavailable, for example because it requires a Kerberos ticket. */
   readonly readiness: Reading<Readiness> | null;
   readonly health: Reading<true> | null;
   readonly keeper: Reading<Keeper>;
-  /** Names in the file with the DataNodes to be emptied; null where none is configured. */
+  /** The entries of the exclude file; null if no exclude file is configured. */
   readonly excluded: Reading<readonly string[]> | null;
   readonly fencing: Reading<Fencing>;
-  /** Whether it has an image of the file system; null where its directories are not known. */
+  /** Whether the NameNode has an fsimage; null if its directories are unknown. */
   readonly image: Reading<boolean> | null;
   readonly balancer: Reading<Liveness>;
-  /** Null if its directories are not known. */
+  /** Free space on the NameNode's fullest metadata disk; null if its directories are unknown. */
   readonly freeBytes: Reading<number> | null;
 }
 export interface Controller extends Daemon {
   readonly kind: "zkfc";
-  /** Servers of ZooKeeper that its host is connected to. */
+  /** The ZooKeeper servers that the controller's host is connected to. */
   readonly zooKeepers: Reading<readonly string[]> | null;
-  /** The same at the look before. */
+  /** The ZooKeeper connections at the previous poll. */
   readonly zooKeepersBefore: Reading<readonly string[]> | null;
   readonly servers: readonly ElectionServer[];
 }
@@ -48,9 +48,9 @@ export interface JournalNode extends Daemon {
 export interface DataNode extends Daemon {
   readonly kind: "datanode";
   readonly answer: Reading<DataNodeView>;
-  /** Null where it takes a ticket to ask. */
+  /** The balancer bandwidth limit; null if reading it requires a Kerberos ticket. */
   readonly bandwidth: Reading<number> | null;
-  /** Null if its directories are not known. */
+  /** The cluster IDs in the DataNode's directories; null if its directories are unknown. */
   readonly storedIds: Reading<readonly string[]> | null;
 }
 export interface Secondary extends Daemon {
@@ -60,11 +60,11 @@ export interface Secondary extends Daemon {
 export type AnyDaemon = NameNode | Controller | JournalNode | DataNode | Secondary;
 
 export interface HdfsSnapshot {
-  /** In the order of the inventory. */
+  /** All daemons, in inventory order. */
   readonly daemons: readonly AnyDaemon[];
-  /** A large cluster has thousands, and each is looked up by many rules. */
+  /** An index by member name, because a large cluster has thousands of daemons and many rules look them up. */
   readonly byMember: ReadonlyMap<string, AnyDaemon>;
-  /** DataNodes by the names that the NameNodes list them by. */
+  /** Maps the name under which the NameNodes list a DataNode to its member name. */
   readonly byListedName: ReadonlyMap<string, string>;
   readonly nameNodes: readonly NameNode[];
   readonly controllers: readonly Controller[];
@@ -139,12 +139,15 @@ function daemonOf(read: Readings, all: readonly Readings[]): AnyDaemon {
   };
 }
 
-/** Whether the address by which a DataNode calls a NameNode is this one's; they may have a port of their own there (`servicerpc-address`). */
+/**
+ * Returns true if an address reported by a DataNode belongs to this NameNode. Ports are ignored, because DataNodes may
+ * use a separate one (`servicerpc-address`).
+ */
 export function isAt({ settings }: HdfsSite, address: string): boolean {
   return addressIn(address, 0).host === addressIn(settings.name, 0).host;
 }
 
-/** DataNodes that a NameNode has answered since the look before, by their own count of seconds. */
+/** Lists the DataNodes that report a heartbeat response from this NameNode since the previous poll. */
 function receiversOf({ site, previous }: Readings, all: readonly Readings[]): readonly string[] {
   const sinceMs = previous?.liveness.evidence.takenAt;
   if (kindOf(site) !== "namenode" || sinceMs === undefined) return [];
@@ -152,7 +155,7 @@ function receiversOf({ site, previous }: Readings, all: readonly Readings[]): re
     if (dataNode?.kind !== "value") return [];
     const { takenAt } = dataNode.evidence;
     const wasAnswered = dataNode.value.nameNodes.some(
-      // It counts whole seconds, so the answer may be one older.
+      // The DataNode reports whole seconds, so the response may be up to a second older.
       ({ address, silentMs }) => isAt(site, address) && takenAt - silentMs - 1_000 > sinceMs,
     );
     return wasAnswered ? [other.member] : [];
@@ -167,7 +170,7 @@ export function nameNodeIn({ nameNodes }: HdfsSnapshot, member: string): NameNod
   return nameNodes.find((one) => one.member === member) ?? null;
 }
 
-/** It is stopped and has nothing to start from, as after the loss of its disk. */
+/** Returns true if the NameNode is stopped and has no fsimage to start from, for example after a disk loss. */
 export function hasNoImage({ standing, image }: NameNode): boolean {
   return standing.kind === "stopped" && image?.kind === "value" && !image.value;
 }
@@ -176,34 +179,34 @@ export function activeAmong({ nameNodes }: HdfsSnapshot): readonly NameNode[] {
   return nameNodes.filter(({ standing }) => standing.kind === "active");
 }
 
-/** The one active NameNode; null where there is none, or more than one. */
+/** Returns the active NameNode, or null if there is none or more than one. */
 export function activeOf(snapshot: HdfsSnapshot): NameNode | null {
   const [first, ...others] = activeAmong(snapshot);
   return others.length === 0 ? (first ?? null) : null;
 }
 
-/** What the one active NameNode tells of the file system; a standby's figures lag behind. */
+/** Returns the file system status from the active NameNode. A standby's values lag behind. */
 export function fileSystemOf(snapshot: HdfsSnapshot): NameNodeView | null {
   const active = activeOf(snapshot);
   return active?.answer.kind === "value" ? active.answer.value : null;
 }
 
-/** The cluster has no high availability: only the NameNodes of an HA nameservice have IDs. */
+/** Returns true if the cluster has no high availability. Only the NameNodes of an HA nameservice have IDs. */
 export function hasSingleNameNode({ nameNodes }: HdfsSnapshot): boolean {
   return nameNodes.length === 1 && nameNodes[0]?.site.settings.nameNodeId === "";
 }
 
-/** Replicas that files ask for by default. */
+/** Returns the default replication factor. */
 export function replicationOf(snapshot: HdfsSnapshot): number {
   return (activeOf(snapshot) ?? snapshot.daemons[0])?.site.settings.replication ?? 0;
 }
 
-/** The failover controller of a NameNode, which runs on its host. */
+/** Returns the failover controller that runs on the NameNode's host. */
 export function controllerOf({ controllers }: HdfsSnapshot, nameNode: NameNode): Controller | null {
   return controllers.find(({ node }) => node === nameNode.node) ?? null;
 }
 
-/** JournalNodes as the configuration counts them; those that were not found are among them. */
+/** Counts the configured JournalNodes, including those that discovery did not find. */
 export function journalCount({ nameNodes, journalNodes }: HdfsSnapshot): number {
   const configured = nameNodes.map(
     ({ site }) => site.settings.journalNodes.split(",").filter((one) => one !== "").length,
@@ -211,36 +214,46 @@ export function journalCount({ nameNodes, journalNodes }: HdfsSnapshot): number 
   return Math.max(journalNodes.length, ...configured);
 }
 
-/** It runs and has lost its data: it takes nothing until it is given an empty journal. */
+/** Returns true if the JournalNode is running but has lost its data. It accepts no writes until it is formatted. */
 export function isEmptied({ answer }: JournalNode): boolean {
   return answer.kind === "not-there" && answer.reason.code === "hdfs/journal-empty";
 }
 
-/** JournalNodes that are proven gone. Where those that are left are no majority, each NameNode that writes or takes over ends itself. */
+/**
+ * Lists the JournalNodes that are confirmed stopped, hung or unformatted. If the rest are not a majority, any NameNode
+ * that writes or takes over shuts down.
+ */
 export function journalsGone({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
   return journalNodes.filter(
     (one) => one.standing.kind === "stopped" || one.standing.kind === "hung" || isEmptied(one),
   );
 }
 
-/** JournalNodes that the active NameNode writes to, by its own word; null where it does not tell. It cannot live without any. */
+/**
+ * Returns how many JournalNodes the active NameNode reports writing to; null if unknown. Zero counts as unknown,
+ * because the NameNode cannot run without any.
+ */
 export function journalsWritten(snapshot: HdfsSnapshot): number | null {
   const written = fileSystemOf(snapshot)?.writtenJournals ?? 0;
   return written === 0 ? null : written;
 }
 
-/** Null where there is no shared journal. */
+/** Returns null if there is no shared journal. */
 export function journalQuorum(snapshot: HdfsSnapshot): number | null {
   const count = journalCount(snapshot);
   return count === 0 ? null : Math.floor(count / 2) + 1;
 }
 
-/** Transactions that one may lack and still be written to: they were read a moment apart. */
+/**
+ * An in-sync JournalNode may appear this many transactions behind, because the JournalNodes are not read at exactly the
+ * same time.
+ */
 const nearTransactions = 10_000;
 
 /**
- * JournalNodes that hold what was written last: they answer, have promised the epoch that most have and lag behind nobody. What one measures is
- * up to ten seconds old, so that after a failover some still tell the epoch before; one that tells a newer one than most is not behind.
+ * Lists the JournalNodes that have the latest transactions: they respond, have promised at least the majority's epoch,
+ * and have no lag. Metrics can be ten seconds old, so after a failover some still report the previous epoch. A newer
+ * epoch than the majority's therefore counts as in sync.
  */
 export function journalsInSync({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
   const told = journalNodes.flatMap(({ answer }) => (answer.kind === "value" ? [answer.value] : []));
@@ -255,23 +268,25 @@ export function journalsInSync({ journalNodes }: HdfsSnapshot): readonly Journal
   );
 }
 
-/** A standby has the log rolled every two minutes and reads it within another, also where nobody writes. */
+/**
+ * A standby triggers a log roll every two minutes and loads the edits within another minute, even on an idle cluster.
+ */
 const followsWithinMs = 10 * 60_000;
 
-/** How far a standby or observer is behind that has stopped following; null where it follows. */
+/** Returns the lag of a standby or observer that has stopped loading edits; null if it is keeping up. */
 export function lagOf(
   snapshot: HdfsSnapshot,
   { standing, answer }: NameNode,
 ): { readonly count: number; readonly ageMs: number } | null {
   const view = fileSystemOf(snapshot);
-  // In safe mode no log is rolled.
+  // The edit log is not rolled in safe mode.
   if (view?.safeMode !== "" || !["standby", "observer"].includes(standing.kind) || answer.kind !== "value") return null;
   const [count, ageMs] = [view.transaction - answer.value.transaction, answer.value.sinceFollowedMs];
-  // The open segment begins with a transaction of its own.
+  // A lag of one is normal, because starting the open segment is itself a transaction.
   return count > 1 && ageMs > followsWithinMs ? { count, ageMs } : null;
 }
 
-/** Why a NameNode could not take over now; empty where nothing speaks against it. */
+/** Lists the reasons why a NameNode cannot take over now; empty if it is ready. */
 export function whyNotReady(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Sentence[] {
   const { member, standing, answer, readiness, health } = nameNode;
   const reasons: Sentence[] = [];
@@ -290,10 +305,16 @@ export function whyNotReady(snapshot: HdfsSnapshot, nameNode: NameNode): readonl
   return reasons;
 }
 
-/** A DataNode tells that it lives every three seconds; it is declared dead after ten and a half minutes, unless configured otherwise. */
+/**
+ * A DataNode counts as unresponsive after this long. By default it sends a heartbeat every three seconds and is
+ * declared dead after 10.5 minutes.
+ */
 export const silentWatchMs = 10_000;
 
-/** A NameNode that the DataNodes beside another one have not heard from for long, so that the two may not reach each other. */
+/**
+ * A DataNode on one NameNode's host (`by`) has had no recent response from another NameNode (`of`), so the two hosts
+ * may be partitioned.
+ */
 export interface Unheard {
   readonly by: string;
   readonly of: string;
@@ -313,7 +334,7 @@ export function unheard({ dataNodes }: HdfsSnapshot, one: NameNode, other: NameN
   return null;
 }
 
-/** The member behind a name as the NameNodes list DataNodes, else that name. */
+/** Returns the member name of a DataNode listed by a NameNode, or null if it is not in the inventory. */
 export function dataNodeMember({ byListedName }: HdfsSnapshot, { name }: ListedDataNode): string | null {
   return byListedName.get(name) ?? null;
 }

@@ -6,7 +6,10 @@ import type { NameNodeView } from "./name-node";
 import type { HdfsSite } from "./settings";
 import type { Liveness } from "../shared/process-liveness";
 
-/** Free bytes on the fullest disk of a NameNode's directories. It starts `df`, so it runs only while the NameNode reports low resources. */
+/**
+ * Measures the free bytes on the fullest disk of a NameNode's directories. The probe starts `df`, so it runs only while
+ * the NameNode reports low resources.
+ */
 export function createFreeSpaceProbe({ settings }: HdfsSite): Probe<number> {
   return {
     ask: { kind: "run", command: { argv: ["df", "-Pk", "--", ...listOf(settings.nameDirectories)] } },
@@ -16,20 +19,23 @@ export function createFreeSpaceProbe({ settings }: HdfsSite): Probe<number> {
   };
 }
 
-/** `/dev/sda1 1046528 1046000 528 100% /var/lib/hadoop`, one line for each directory. */
+/** Parses `df` output with one line per directory, such as `/dev/sda1 1046528 1046000 528 100% /var/lib/hadoop`. */
 export function parseFreeSpace(text: string, directoryCount: number): number {
   const freeKb = [...text.matchAll(/ (-?\d+) +\d+% /g)].map(([, free]) => Number(free));
   if (freeKb.length === 0 || freeKb.length !== directoryCount) throw new ParseError("the NameNode's free space", text);
   return Math.min(...freeKb) * 1024;
 }
 
-/** The cluster IDs in the directories of a stopped DataNode. It exits at its start if none of them is the NameNode's. */
+/**
+ * Reads the cluster IDs in a stopped DataNode's directories. A DataNode exits on startup if none of them matches the
+ * NameNode's.
+ */
 export function createStoredIdsProbe({ settings }: HdfsSite): Probe<readonly string[]> {
   const script = `for directory in ${quote(listOf(settings.dataDirectories))}; do
 [ ! -r "$directory/current/VERSION" ] || while read -r line; do case $line in clusterID=*) echo "$line";; esac; done <"$directory/current/VERSION"
 done`;
   return {
-    // The directories are closed to other accounts by default.
+    // By default, other accounts cannot read the data directories.
     ask: { kind: "read", script, runAs: settings.account },
     parse: (text) => {
       const ids = [...text.matchAll(/^clusterID=(.+)$/gm)].map(([, id = ""]) => id.replaceAll("\\", ""));

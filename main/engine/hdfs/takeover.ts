@@ -4,14 +4,19 @@ import { isKeyListed, whyNoSsh, worksWithoutSsh, type SshFault } from "./fencing
 import { whyUnfit } from "./probes";
 import { controllerOf, type Controller, type HdfsSnapshot, type NameNode } from "./snapshot";
 
-/** A failover controller leaves the election while its NameNode is not well, and comes back to it within seconds. */
+/**
+ * A failover controller leaves the election while its NameNode is unhealthy, and rejoins within seconds of its
+ * recovery.
+ */
 const electedAfterMs = 30_000;
 
-/** It runs and has no session with ZooKeeper: its NameNode will not take over. */
+/**
+ * Returns true if the failover controller is running but has no ZooKeeper session, so its NameNode cannot take over.
+ */
 export function hasNoZooKeeper({ nameNodes }: HdfsSnapshot, controller: Controller): boolean {
   const { node, standing, zooKeepers, zooKeepersBefore, servers } = controller;
   if (standing.kind !== "running") return false;
-  // A slow link makes servers look unreached too: the host has to show that it is connected to none.
+  // A slow link also makes servers appear unreachable, so the host must additionally have no ZooKeeper connection.
   const hasNone = zooKeepers?.kind === "value" && zooKeepers.value.length === 0;
   const isLost = ({ state }: ElectionServer): boolean => state === "out" || (state === "unreached" && hasNone);
   if ((servers.length > 0 && servers.every(isLost)) || withoutQuorum([controller]).length > 0) return true;
@@ -24,18 +29,24 @@ export function hasNoZooKeeper({ nameNodes }: HdfsSnapshot, controller: Controll
   return isSettled && [zooKeepers, zooKeepersBefore].every((one) => one?.kind === "value" && one.value.length === 0);
 }
 
-/** The servers of ZooKeeper that are proven out, where none serves and the rest are no majority; empty where it may have its quorum. */
+/**
+ * Lists the ZooKeeper servers confirmed out of service if quorum is lost (none is serving and the rest are not a
+ * majority). Returns an empty list if ZooKeeper may still have quorum.
+ */
 export function withoutQuorum(controllers: readonly Controller[]): readonly ElectionServer[] {
   const met = controllers.flatMap(({ servers }) => servers);
   if (met.some(({ state }) => state === "serving")) return [];
   const out = new Map(met.filter(({ state }) => state === "out").map((one) => [one.name, one]));
-  // Hosts without power prove nothing themselves, but a server that is left says that it has no majority.
+  // A powered-off host cannot be confirmed down, but a surviving server reports that it has no quorum.
   const isTold = met.some(({ state, answer }) => state === "out" && answer.kind === "value");
   if (isTold && met.every(({ state }) => state !== "unknown")) return [...out.values()];
   return out.size * 2 >= new Set(met.map(({ name }) => name)).size ? [...out.values()] : [];
 }
 
-/** The other NameNodes that cannot be fenced from this one's host, so that it would never take over after their crash. */
+/**
+ * Lists the other NameNodes that this NameNode's host cannot fence. If one of them crashes while active, this NameNode
+ * never takes over.
+ */
 export function unfenced(
   snapshot: HdfsSnapshot,
   nameNode: NameNode,
@@ -50,12 +61,17 @@ export function unfenced(
   });
 }
 
-/** Its only way to fence is to log in to the other's host, so that it never takes over from one that is without power or network. */
+/**
+ * Returns true if `sshfence` is the only fencing method. Such a NameNode never takes over from a host that has lost
+ * power or network.
+ */
 export function needsOthersHost({ fencing }: NameNode): boolean {
   return fencing.kind === "value" && fencing.value.isAutomatic && !worksWithoutSsh(fencing.value);
 }
 
-/** Whether ZooKeeper, as the host of this one meets it, would be left without a majority by the end of the other's host. */
+/**
+ * Returns true if ZooKeeper, as seen from the candidate's host, would lose quorum when the other NameNode's host fails.
+ */
 export function losesElectionWith(snapshot: HdfsSnapshot, heir: NameNode, { node, site }: NameNode): boolean {
   const servers = controllerOf(snapshot, heir)?.servers ?? [];
   const hosts = [node, addressIn(site.settings.name, 0).host].map(shortName);
@@ -64,10 +80,10 @@ export function losesElectionWith(snapshot: HdfsSnapshot, heir: NameNode, { node
   return servers.some(isThere) && left.length * 2 <= servers.length;
 }
 
-/** `n1` of `n1.example.org`; an address stays whole. */
+/** Shortens `n1.example.org` to `n1`. An IP address is returned unchanged. */
 const shortName = (host: string): string => host.replace(/^([a-z][^.:]*)\..*/i, "$1");
 
-/** Whether failover controllers decide who is active; null where the configuration could not be read. */
+/** Returns whether automatic failover is enabled; null if the configuration could not be read. */
 export function isAutomatic(snapshot: HdfsSnapshot): boolean | null {
   const told = snapshot.nameNodes.map(({ fencing }) => (fencing.kind === "value" ? fencing.value.isAutomatic : null));
   if (told.includes(true)) return true;

@@ -17,7 +17,7 @@ import {
 } from "./snapshot";
 import { hasNoZooKeeper, unfenced } from "./takeover";
 
-/** What may still fail before nobody serves, nothing can be written, or data are lost. */
+/** Computes how many more daemons can fail before HDFS becomes unavailable, stops accepting writes or loses data. */
 export function hdfsTolerance(snapshot: HdfsSnapshot): readonly Tolerance[] {
   return [
     nameNodes(snapshot),
@@ -33,14 +33,14 @@ function nameNodes(snapshot: HdfsSnapshot): Tolerance {
   return counted("hdfs/tolerance.nameNodes", 1, mayMissHeir(snapshot) ? null : has, evidence);
 }
 
-/** Something was not read that would tell whether a NameNode takes over. */
+/** Returns true if a reading needed to determine whether a standby can take over is missing. */
 export function mayMissHeir({ nameNodes: all, controllers }: HdfsSnapshot): boolean {
   const isPartlyRead = ({ standing, fencing, readiness }: NameNode): boolean =>
     standing.kind === "standby" && [fencing, readiness].some((one) => one !== null && one.kind !== "value");
   return unknownAmong([...all, ...controllers]).length > 0 || all.some(isPartlyRead);
 }
 
-/** By itself: it is ready, its failover controller runs, and the other one can be fenced. */
+/** Returns true if the NameNode is ready, its failover controller is running, and the other NameNode can be fenced. */
 export function takesOver(snapshot: HdfsSnapshot, nameNode: NameNode): boolean {
   const { fencing } = nameNode;
   const controller = controllerOf(snapshot, nameNode);
@@ -59,7 +59,7 @@ function journalNodes(snapshot: HdfsSnapshot): Tolerance {
   const written = journalsWritten(snapshot);
   const has = Math.min(journalsInSync(snapshot).length, written ?? Infinity);
   const answering = snapshot.journalNodes.filter(({ answer }) => answer.kind === "value").length;
-  // Enough answer and enough are written to, and yet they differ: they were read while a NameNode took over.
+  // If a quorum responds and receives writes but their values differ, the JournalNodes were read during a failover.
   const isBetween = answering >= needs && written !== null && written >= needs;
   const isOpen = has < needs && (isBetween || unknownAmong(snapshot.journalNodes).length > 0);
   const evidence = snapshot.journalNodes.map(({ answer }) => answer.evidence.id);
@@ -70,16 +70,19 @@ function dataNodes(snapshot: HdfsSnapshot): Tolerance {
   const view = fileSystemOf(snapshot);
   const evidence = snapshot.nameNodes.map(({ answer }) => answer.evidence.id);
   const has = view === null || view.blocks.missing + view.blocks.unreported > 0 ? 0 : fewestReplicas(snapshot, view);
-  // Where it counts none that is missing, and all may be away, nobody can tell.
+  // The tolerance is unknown if the NameNode reports no missing blocks although all replicas of a block may be offline.
   const isOpen = view === null || (has < 1 && view.blocks.missing === 0 && listServingDataNodes(snapshot).length > 0);
   return counted("hdfs/tolerance.replicas", 1, isOpen ? null : has, evidence, { replication: replicationOf(snapshot) });
 }
 
-/** Of the worst block that can still be read, of files that ask for as many replicas as the configuration; some may ask for fewer. */
+/**
+ * Estimates the replica count of the least replicated readable block. Assumes the default replication factor, although
+ * some files may use a lower one.
+ */
 export function fewestReplicas(snapshot: HdfsSnapshot, view: NameNodeView): number {
   const { lastReplica, lowRedundancy, unreported, pending } = view.blocks;
   const replication = replicationOf(snapshot);
-  // At least two are left of each, or it would be among the last replicas.
+  // An under-replicated block has at least two replicas, or it would be counted in `lastReplica`.
   const fewest = lowRedundancy > 0 ? Math.min(2, replication) : replication;
   const coded = view.erasureCoding.map(({ parity }) => parity + 1);
   // The NameNode does not report how many replicas a pending block has.

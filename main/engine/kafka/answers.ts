@@ -3,16 +3,18 @@ import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { requireField } from "../../probe/parse/optional";
 import { NotThere, ParseError } from "../../probe/probe";
 
-/** Throws NotThere for an error that the server answers. */
+/** Parses a Kafka response. Throws `NotThere` if the response contains an error code. */
 export function answered(what: string, text: string): JsonObject {
   const answer = parseJsonObject(what, text);
   refuse(answer);
   return answer;
 }
 
-/** `NOT_LEADER_OR_FOLLOWER`: of the controllers only the one that leads tells of the quorum. */
+/**
+ * `NOT_LEADER_OR_FOLLOWER`. Controllers return this error because only the active controller can describe the quorum.
+ */
 export const notLeader = 6;
-/** `UNKNOWN_TOPIC_OR_PARTITION`: it was deleted since it was listed. */
+/** `UNKNOWN_TOPIC_OR_PARTITION`: the topic was deleted after it was listed. */
 export const deleted = 3;
 
 export function refuse(part: JsonObject): void {
@@ -24,15 +26,15 @@ export function refuse(part: JsonObject): void {
 export interface Partition {
   readonly topic: string;
   readonly index: number;
-  /** -1 where nobody leads. */
+  /** The leader's broker ID, or -1 if the partition has no leader. */
   readonly leader: number;
-  /** The first is the preferred leader. */
+  /** The broker IDs of the replicas. The first is the preferred leader. */
   readonly replicas: readonly number[];
   readonly inSync: readonly number[];
 }
 
 export interface Layout {
-  /** Brokers in service; one that is fenced is not among them. */
+  /** The active brokers. Fenced brokers are not listed. */
   readonly brokers: readonly { readonly id: number; readonly host: string; readonly rack: string | null }[];
   readonly partitions: readonly Partition[];
 }
@@ -44,13 +46,18 @@ export const wantedOfLayout = {
   topics: { name: {}, partitions: wantedOfPartition },
 };
 
-/** What was told last, the newest first. While partitions change brokers tell of them differently. */
+/**
+ * Recently parsed layouts, newest first. Several are cached because brokers report different layouts while partitions
+ * change.
+ */
 let toldLast: readonly { readonly text: string; readonly layout: Layout }[] = [];
 const mostTold = 4;
 
 /**
- * `Metadata`: `{"brokers":[{"nodeId":1,"host":"k1","rack":"rack-1"}],"topics":[{"name":"orders","partitions":[…]}]}`. Sixty brokers tell the same
- * in every look: it is read once, and held once, which of a large cluster would be gigabytes.
+ * Parses a `Metadata` response:
+ * `{"brokers":[{"nodeId":1,"host":"k1","rack":"rack-1"}],"topics":[{"name":"orders","partitions":[…]}]}`. All brokers
+ * usually return the same text, so the result is cached and shared. Separate copies would take gigabytes for a large
+ * cluster.
  */
 export function parseLayout(text: string): Layout {
   const known = toldLast.find((one) => one.text === text);
@@ -76,7 +83,8 @@ function layoutFrom(text: string): Layout {
       answer
         .objects("topics")
         .map((found) => [found.text("name"), found] as const)
-        // Each broker has an order of its own, and what they tell is compared; so is a plan with the same one made again.
+        // Sort the topics, because each broker returns its own order, and both the responses and regenerated plans are
+        // compared.
         .sort(([one], [other]) => (one < other ? -1 : 1))
         .flatMap(([topic, found]) =>
           requireField("a topic", found, "partitions")
@@ -94,10 +102,13 @@ function layoutFrom(text: string): Layout {
   };
 }
 
-/** `LISTENER_NOT_FOUND` */
+/** Kafka's `LISTENER_NOT_FOUND` error code. */
 const listenerNotFound = 72;
 
-/** Brokers that lack the caller's listener are left out of the answer and their partitions look leaderless, so none of it can be judged. */
+/**
+ * Reads a partition's leader. Throws if a broker lacks the caller's listener, because that broker is omitted from the
+ * response and its partitions wrongly appear leaderless.
+ */
 function readLeader(partition: JsonObject): number {
   if (partition.has("errorCode") && partition.number("errorCode") === listenerNotFound)
     throw new NotThere(sentence("kafka/listener-not-on-all"));
@@ -118,7 +129,7 @@ export function isSamePartition(one: Partition, other: Partition | undefined): b
   );
 }
 
-/** Of partitions of which little has changed since, what is still so is not held once more. */
+/** Reuses the objects of unchanged partitions from the previous layout, to save memory. */
 function keptOnce(partitions: readonly Partition[]): readonly Partition[] {
   const before = toldLast[0]?.layout.partitions ?? [];
   return partitions.map((one, at) => {
@@ -129,7 +140,7 @@ function keptOnce(partitions: readonly Partition[]): readonly Partition[] {
 
 export interface Voter {
   readonly id: number;
-  /** How long ago it had all that the leader has; null where this version does not tell. */
+  /** The time since the voter was last caught up with the leader, or null if this Kafka version does not report it. */
   readonly behindMs: number | null;
 }
 
@@ -137,9 +148,12 @@ export interface Quorum {
   readonly leader: number;
   readonly epoch: number;
   readonly voters: readonly Voter[];
-  /** Before 3.9 brokers look only at what is set for each of them, not at a throttle for all. */
+  /** True before Kafka 3.9, where brokers honour only per-broker throttles and ignore a cluster-wide default. */
   readonly isBefore39: boolean;
-  /** How long ago each broker and controller had all of the cluster's metadata that the leader has; null where this version does not tell. */
+  /**
+   * The metadata lag of each broker and controller in milliseconds, by node ID. Null if this Kafka version does not
+   * report it.
+   */
   readonly read: ReadonlyMap<number, number | null>;
 }
 
@@ -164,18 +178,18 @@ export function parseQuorum(text: string): Quorum {
     leader,
     epoch: partition.count("leaderEpoch"),
     voters: voters.map(behind),
-    // 3.9 began to tell where the controllers are.
+    // Kafka 3.9 added the `nodes` field with the controllers' endpoints.
     isBefore39: !answer.has("nodes"),
     read: new Map([...voters, ...partition.objects("observers")].map(behind).map(({ id, behindMs }) => [id, behindMs])),
   };
 }
 
-/** Partitions that are being moved, by `topic-index`, with the replicas they are to get and do not have yet. */
+/** The partitions being reassigned, keyed by `topic-index`, with the replicas that are still being added. */
 export type Moving = ReadonlyMap<string, readonly number[]>;
 
 export const nameOfPartition = ({ topic, index }: Pick<Partition, "topic" | "index">): string => `${topic}-${index}`;
 
-/** `ListPartitionReassignments` */
+/** Parses a `ListPartitionReassignments` response. */
 export function parseMoving(text: string): Moving {
   return new Map(
     answered("partitions that are being moved", text)
@@ -189,7 +203,10 @@ export function parseMoving(text: string): Moving {
   );
 }
 
-/** A setting that slows copies down, as it stands at a topic, at one broker, or at all of them, whose name is empty. */
+/**
+ * A replication throttle setting on a topic, on one broker, or on all brokers (in which case the resource name is
+ * empty).
+ */
 export interface Throttle {
   readonly resourceType: number;
   readonly resourceName: string;
@@ -203,9 +220,9 @@ export const throttleLists = ["leader.replication.throttled.replicas", "follower
 export const throttleRates = ["leader.replication.throttled.rate", "follower.replication.throttled.rate"];
 
 export interface Configs {
-  /** By topic, how many replicas must be in sync for a write that waits for all of them. */
+  /** The `min.insync.replicas` of each topic: the number of in-sync replicas required for a write with `acks=all`. */
   readonly leastInSync: ReadonlyMap<string, number>;
-  /** Topics for which Kafka by itself elects a replica that is not in sync. */
+  /** The topics that have unclean leader election enabled. */
   readonly unclean: readonly string[];
   readonly throttles: readonly Throttle[];
 }
@@ -213,7 +230,7 @@ export interface Configs {
 const uncleanSetting = "unclean.leader.election.enable";
 export const topicSettings = ["min.insync.replicas", uncleanSetting, ...throttleLists];
 
-/** `DescribeConfigs` of every topic */
+/** Parses the `DescribeConfigs` response for all topics. */
 export function parseConfigs(text: string): Configs {
   const topics = answered("the topics' settings", text)
     .objects("results")
@@ -240,14 +257,14 @@ const settingOf = (resource: JsonObject, name: string): string | null =>
     .find((one) => one.text("name") === name)
     ?.textOrNull("value") ?? null;
 
-/** `DescribeConfigs` of the broker itself, which tells of a rate only where one is set. */
+/** Parses the throttle rates from a broker's `DescribeConfigs` response, which includes a rate only if one is set. */
 export function parseRates(text: string): readonly Throttle[] {
   const brokers = answered("how fast the broker may copy", text).objects("results");
   brokers.forEach(refuse);
   return brokers.flatMap((broker) => throttlesOf(broker, throttleRates));
 }
 
-/** Where a value comes from that was set for all brokers at once. */
+/** The `configSource` value of a setting that was set as the default for all brokers. */
 const ofAllBrokers = 3;
 
 function throttlesOf(resource: JsonObject, names: readonly string[]): readonly Throttle[] {
@@ -261,22 +278,26 @@ function throttlesOf(resource: JsonObject, names: readonly string[]): readonly T
 
 export interface LogDirectory {
   readonly path: string;
-  /** Taken out of service by the broker, because it could not be read or written. */
+  /** True if the broker took the directory offline because of a read or write error. */
   readonly hasFailed: boolean;
   readonly usedBytes: number;
-  /** By topic, and by the partition's index in it; one that moves to another directory of its broker lies in both. */
+  /**
+   * Partition sizes by topic and partition index. A partition that is moving between two directories of a broker
+   * appears in both.
+   */
   readonly sizes: ReadonlyMap<string, ReadonlyMap<number, number>>;
-  /** Null where this version does not tell, or the directory has failed. */
+  /** The disk capacity, or null if this Kafka version does not report it or the directory has failed. */
   readonly disk: { readonly totalBytes: number; readonly freeBytes: number } | null;
 }
 
-/** `KAFKA_STORAGE_ERROR` */
+/** Kafka's `KAFKA_STORAGE_ERROR` error code. */
 const storageError = 56;
 
 /** `DescribeLogDirs`: `{"results":[{"errorCode":0,"logDir":"/var/lib/kafka/a","topics":[…],"totalBytes":…,"usableBytes":…}]}` */
 export function parseLogDirectories(text: string): readonly LogDirectory[] {
   const results = answered("the log directories", text).objects("results");
-  // Every broker has a directory. Before 3.2 a login without the right to describe them gets an empty list and no error.
+  // Every broker has at least one directory. Before 3.2, a login without permission to describe them gets an empty list
+  // instead of an error.
   if (results.length === 0) throw new NotThere(sentence("kafka/directories-denied"));
   return results.map((directory) => {
     const hasFailed = directory.number("errorCode") === storageError;
@@ -303,9 +324,12 @@ export function parseLogDirectories(text: string): readonly LogDirectory[] {
   });
 }
 
-/** What a server tells of its cluster when it is asked whether it serves. */
+/** A server's response to `DescribeCluster`, which is used to check that the server is serving. */
 export interface Served {
-  /** The leading controller as a controller knows it, -1 where it knows none; null from a broker without ZooKeeper, which names any broker. */
+  /**
+   * The ID of the active controller, or -1 if there is none. Null for a KRaft broker, which returns an arbitrary broker
+   * in this field.
+   */
   readonly leader: number | null;
   readonly clusterId: string;
 }
@@ -317,7 +341,7 @@ export function parseServed(text: string, usesZooKeeper: boolean): Served {
   return { leader: isOfController ? answer.number("controllerId") : null, clusterId: answer.text("clusterId") };
 }
 
-/** Whom a controller takes for the leader, from its own disk. */
+/** The quorum leader and epoch as recorded in a controller's local state file. */
 export interface OwnView {
   readonly leader: number;
   readonly epoch: number;

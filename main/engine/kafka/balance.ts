@@ -53,7 +53,7 @@ export function kafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] {
 
 type Shares = Balance["shares"];
 
-/** Where nobody has as much, it does not matter who has more. */
+/** Imbalance is not reported if no broker reaches this load. */
 const worthSharing = { bytes: 2 ** 30, "per-second": 1_000 } satisfies Partial<Record<Unit, number>>;
 
 function loadOf(measure: string, unit: keyof typeof worthSharing, shares: Shares): Balance {
@@ -61,7 +61,10 @@ function loadOf(measure: string, unit: keyof typeof worthSharing, shares: Shares
   return shareOut(measure, unit, shares, ({ amount }) => amount, { tolerance: matters ? tolerance : null });
 }
 
-/** Without a goal: racks differ in their number of brokers, and brokers in that of their disks. */
+/**
+ * Compares counts without a tolerance, because racks have different numbers of brokers and brokers have different
+ * numbers of disks.
+ */
 const countsOf = (measure: string, shares: Shares): Balance =>
   shareOut(measure, "count", shares, ({ amount }) => amount);
 
@@ -85,7 +88,7 @@ function directoriesOf(
   }));
 }
 
-/** The sum over a rack's brokers in service, which is missing where that of one is. */
+/** Sums a metric over each rack's active brokers. A rack's sum is missing if any of its brokers' values is missing. */
 function byRack({ layout, servers }: KafkaSnapshot, amountOf: (server: Server) => Figure): Shares {
   const sums = new Map<string, Figure>();
   for (const { id, host, rack } of layout?.brokers ?? []) {
@@ -98,7 +101,7 @@ function byRack({ layout, servers }: KafkaSnapshot, amountOf: (server: Server) =
   return [...sums].map(([member, amount]) => ({ member, amount }));
 }
 
-/** What the recovery that spreads partitions would do now, seen from either measure. */
+/** Previews the effect of the partition rebalancing action on the leader and replica counts. */
 function plansFor(snapshot: KafkaSnapshot): Readonly<Record<"leaders" | "replicas", BalancePlan | null>> {
   const places = placesIn(snapshot);
   if ("code" in places || usesZooKeeper(snapshot) || spreadPartitions.objections(snapshot).length > 0)
@@ -118,7 +121,10 @@ interface Planned {
   readonly moves: readonly Move[];
 }
 
-/** `countedOf`: of the replicas of a partition those that the measure counts. */
+/**
+ * Summarizes the planned moves for one measure. `countedOf` selects the replicas of a partition that the measure
+ * counts.
+ */
 function planOf(
   { snapshot, ids, moves }: Planned,
   what: string,

@@ -1,17 +1,17 @@
-/** A broker in service that partitions may be on. */
+/** An active broker that can host partitions. */
 export interface Place {
   readonly id: number;
   readonly rack: string | null;
-  /** What may still be laid on its disks. */
+  /** The number of bytes that may still be placed on the broker's disks. */
   readonly roomBytes: number;
 }
 
 export interface Placed {
   readonly topic: string;
   readonly index: number;
-  /** The first is the preferred leader. */
+  /** The broker IDs of the replicas. The first is the preferred leader. */
   readonly replicas: readonly number[];
-  /** Of one copy. */
+  /** The size of one replica. */
   readonly bytes: number;
 }
 
@@ -19,10 +19,13 @@ export interface Move extends Placed {
   readonly to: readonly number[];
 }
 
-/** Of one run: a person has to be able to read what it does, and the rest is for the next one. */
+/** Limits the moves in one run so that an operator can review the plan. Further moves are left for the next run. */
 export const mostMoves = 500;
 
-/** Brokers that differ by less than this share of the mean are alike: moving data for it is not worth it. */
+/**
+ * Brokers that differ by less than this fraction of the mean count as balanced, because moving data would not be
+ * worthwhile.
+ */
 const alike = 0.1;
 
 export const mostApart = (counts: readonly number[]): number =>
@@ -31,14 +34,14 @@ export const mostApart = (counts: readonly number[]): number =>
 const replaced = (replicas: readonly number[], giver: number, taker: number): readonly number[] =>
   replicas.map((id) => (id === giver ? taker : id));
 
-/** One broker leaves the lead of a partition to another. */
+/** A transfer of a partition's preferred leadership from one broker to another. */
 interface Handover {
   readonly placed: Placed;
   readonly from: number;
   readonly to: number;
 }
 
-/** Where everything is while a plan is made. */
+/** Tracks the placement of all replicas while a reassignment plan is being computed. */
 export class Board {
   private readonly held = new Map<number, Map<string, Set<Placed>>>();
   private readonly counts = new Map<number, number>();
@@ -53,7 +56,7 @@ export class Board {
     private readonly places: readonly Place[],
   ) {
     this.room = new Map(places.map(({ id, roomBytes }) => [id, roomBytes]));
-    // Kafka itself looks at racks only where every broker has one.
+    // Use racks only if every broker has one, as Kafka does.
     const racks = places.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack] as const]));
     this.racks = racks.length === places.length ? new Map(racks) : null;
     this.mostRacks = new Set(racks.map(([, rack]) => rack)).size;
@@ -91,8 +94,8 @@ export class Board {
   }
 
   /**
-   * It has no replica of it yet, has room for one, and the partition is on as many racks as before, or on all there are: the rack of a dead broker
-   * is not known and counts as one more.
+   * Returns true if the destination has no replica of the partition, has enough space, and the partition would span as
+   * many racks as before or all racks. A dead broker's rack is unknown and counts as an extra rack.
    */
   mayTake(placed: Placed, giver: number, taker: number): boolean {
     const replicas = this.replicasOf(placed);
@@ -109,7 +112,7 @@ export class Board {
     this.room.set(taker, (this.room.get(taker) ?? 0) - placed.bytes);
   }
 
-  /** A replica that shares its rack with an earlier one goes to a rack that has none, where there is one with room. */
+  /** Moves each replica that shares a rack with an earlier replica to an unused rack, if a broker there has space. */
   spreadOverRacks(placed: Placed): void {
     const { racks } = this;
     if (racks === null || this.rackCount(placed.replicas) >= Math.min(placed.replicas.length, this.mostRacks)) return;
@@ -134,7 +137,9 @@ export class Board {
     );
   }
 
-  /** Of the topic that the one has most more of than the other, the first partition that may go. */
+  /**
+   * Returns the first movable partition of the topic in which the source broker most exceeds the destination broker.
+   */
   private worstSpread(giver: number, taker: number): Placed | null {
     let found: Placed | null = null;
     let greatest = -Infinity;
@@ -151,7 +156,7 @@ export class Board {
     return found;
   }
 
-  /** By the order of the replicas alone, which moves no data. */
+  /** Balances the preferred leaders by reordering replica lists, which moves no data. */
   evenLeaders(isAmong: (placed: Placed) => boolean): void {
     this.even(
       (id) => this.led.get(id) ?? 0,
@@ -166,7 +171,10 @@ export class Board {
     );
   }
 
-  /** Through other brokers where the two have no partition in common: each of those gives as many as it gets. */
+  /**
+   * Finds a chain of leadership transfers between two brokers. If they share no partition, the chain passes through
+   * other brokers, each of which gains and loses one leader.
+   */
   private wayOfLead(giver: number, taker: number, isAmong: (placed: Placed) => boolean): readonly Handover[] {
     const reached = new Map<number, Handover | null>([[giver, null]]);
     for (const from of reached.keys()) {
@@ -182,7 +190,10 @@ export class Board {
     return way;
   }
 
-  /** Lets who has most give to who has fewest, until all are alike or nothing may move. */
+  /**
+   * Repeatedly transfers from the broker with the highest count to the broker with the lowest, until they are balanced
+   * or nothing can move.
+   */
   private even(countOf: (id: number) => number, give: (giver: number, taker: number) => boolean): void {
     const ids = this.places.map(({ id }) => id);
     const most = mostApart(ids.map(countOf));

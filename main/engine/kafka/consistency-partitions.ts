@@ -6,10 +6,16 @@ import { nameOf, type KafkaSnapshot } from "./snapshot";
 
 type State = (typeof partitionStates)[number];
 
-/** Every poll sends and may store the map, so a large cluster carries the placement of its unhealthy partitions only. */
+/**
+ * Limits the partition details, because the map is sent and may be stored on every poll. Above this size, only
+ * unhealthy partitions are detailed.
+ */
 const maxDetails = 1_000;
 
-/** For some seconds Kafka still lists a stopped broker as leader and in sync; the state does not count it. */
+/**
+ * Determines a partition's state. Stopped brokers are not counted, although Kafka lists them as leader and in sync for
+ * a few more seconds.
+ */
 function classify({ leader, inSync, lacking, least }: JudgedPartition, gone: ReadonlySet<number>): State {
   if (leader < 0 || gone.has(leader)) return "offline";
   const liveCount = gone.size === 0 ? inSync.length : inSync.filter((id) => !gone.has(id)).length;
@@ -25,7 +31,7 @@ const levels = {
   "in-sync": "ok",
 } as const;
 
-/** The state of every partition, as counts and as a map by topic. */
+/** Returns the state of every partition, as counts and as a map by topic. */
 export function describePartitions(snapshot: KafkaSnapshot): {
   readonly states: DataStates[];
   readonly partitions?: PartitionMap;

@@ -19,7 +19,7 @@ export function kafkaConsistency(snapshot: KafkaSnapshot): Consistency {
   return {
     witnesses: [
       ...leaderWitnesses(snapshot),
-      // One that is cut off from the controllers goes on telling its clients what it knew.
+      // Compare the brokers' views, because a broker that is cut off from the controllers keeps serving stale metadata.
       compareWitnesses("kafka/claim.brokers", brokers, ({ layout }) =>
         figureOf(layout, "text", (told) => told.brokers.map(({ id }) => nameOf(snapshot, id)).join(", ")),
       ),
@@ -48,7 +48,7 @@ function leaderWitnesses(snapshot: KafkaSnapshot): Consistency["witnesses"] {
   ];
 }
 
-/** The partitions that lack a replica or a leader. */
+/** Builds the table of partitions that are under-replicated or have no leader. */
 function partitionTable(snapshot: KafkaSnapshot): FactTable {
   const from = snapshot.layout?.from.layout.evidence.id ?? "";
   const unwell = snapshot.partitions.filter(({ lacking, leader }) => lacking.length > 0 || leader < 0);
@@ -70,7 +70,7 @@ function partitionTable(snapshot: KafkaSnapshot): FactTable {
   });
 }
 
-/** Every broker has answered all this; what one tells that is out of service is not used. */
+/** Returns true if every broker has returned all the given readings. Readings from a fenced broker do not count. */
 function isToldByAll(snapshot: KafkaSnapshot, readingsOf: (server: Server) => readonly Reading<unknown>[]): boolean {
   const tells = (one: Server): boolean =>
     one.standing.kind !== "fenced" && readingsOf(one).every(({ kind }) => kind === "value");
@@ -78,7 +78,7 @@ function isToldByAll(snapshot: KafkaSnapshot, readingsOf: (server: Server) => re
   return unwatchedBrokers(snapshot).length === 0 && brokers.every(tells);
 }
 
-/** As `kafka-consumer-groups --describe` tells it, all partitions of a group together. */
+/** Builds the consumer group table, like `kafka-consumer-groups --describe` but summed over each group's partitions. */
 function groupTable(snapshot: KafkaSnapshot): FactTable {
   const { groups, servers } = snapshot;
   const brokers = servers.filter(({ site }) => site.settings.isBroker);
@@ -104,7 +104,10 @@ function groupTable(snapshot: KafkaSnapshot): FactTable {
 const whyNoLag = ({ committed }: Group): Sentence =>
   sentence(committed?.size === 0 ? "kafka/nothing-committed" : "kafka/offsets-untold");
 
-/** What is worked out from two readings; of a part of its partitions it would look better than it is. */
+/**
+ * Creates a getter for a value computed from two readings. The value is withheld if some partitions' offsets are
+ * unknown, because a partial value would look too good.
+ */
 function lately(pick: (group: Group, progress: Progress) => number | Sentence): (group: Group) => number | Sentence {
   return (group) => {
     if (group.waiting === null) return whyNoLag(group);
@@ -113,11 +116,11 @@ function lately(pick: (group: Group, progress: Progress) => number | Sentence): 
   };
 }
 
-/** What keeps those back who read committed messages only. */
+/** Builds the table of open transactions that block `read_committed` consumers. */
 function transactionTable(snapshot: KafkaSnapshot): FactTable {
   const { transactions, servers } = snapshot;
   const brokers = servers.filter(({ site }) => site.settings.isBroker);
-  // Of a busy cluster there are always some that have just begun.
+  // List only long-running transactions, because a busy cluster always has some that have just started.
   const lasting = transactions.filter(({ isLasting }) => isLasting);
   return factTable({
     name: "kafka/table.transactions",
@@ -147,7 +150,7 @@ function transactionTable(snapshot: KafkaSnapshot): FactTable {
   });
 }
 
-/** Where each broker keeps its replicas, with what lay in those that have failed. */
+/** Builds the table of each broker's log directories, including the number of replicas lost in failed directories. */
 function directoryTable(snapshot: KafkaSnapshot): FactTable {
   const brokers = snapshot.servers.filter(({ site }) => site.settings.isBroker);
   const all = brokers.flatMap((server) =>
@@ -191,7 +194,10 @@ function directoryTable(snapshot: KafkaSnapshot): FactTable {
   });
 }
 
-/** Of several that have failed nobody tells what lay in which. */
+/**
+ * Counts the replicas in a broker's failed directory. Returns null if several directories failed, because Kafka does
+ * not report which replica was in which.
+ */
 function lostCount(snapshot: KafkaSnapshot, server: Server): number | null {
   return failedOn(server).length === 1 ? (lostWithFailed(snapshot, server)?.length ?? null) : null;
 }

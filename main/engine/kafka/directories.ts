@@ -6,8 +6,8 @@ export function failedOn({ directories }: Server): readonly LogDirectory[] {
 }
 
 /**
- * Pure. What lay in the directories of a broker that have failed: it tells nothing of them any more, but what is its to have and lies in none of the
- * others was there. Null where the partitions are not known.
+ * Lists the replicas that were in a broker's failed directories. Kafka no longer reports them, so they are inferred:
+ * assigned to the broker but in none of its working directories. Returns null if the partitions are unknown.
  */
 export function lostWithFailed({ layout, partitions }: KafkaSnapshot, server: Server): readonly string[] | null {
   if (layout === null || server.directories.kind !== "value") return null;

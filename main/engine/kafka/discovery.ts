@@ -13,7 +13,7 @@ import { givenTls } from "../shared/tls";
 import { findKafkaControl, findStartScript, mainClass } from "./launch";
 import { callOf, type KafkaSite } from "./settings";
 
-/** No other entry leaves the host: the file holds the passwords of key stores and logins. */
+/** Only these settings leave the host, because the file also contains keystore and login passwords. */
 const wantedSettings = [
   "process.roles",
   "node.id",
@@ -37,7 +37,10 @@ const wantedSettings = [
 
 const configureScript = `if [ -r "$1" ]; then ${buildPropertiesFilter("line", wantedSettings)} <"$1"; else echo closed; fi
 [ ! -x "$2" ] || echo startable`;
-/** What the storage was formatted with. A failed directory has no readable file, so all of them are tried. */
+/**
+ * Reads the cluster and node IDs from meta.properties. Every directory is tried, because a failed directory has no
+ * readable file.
+ */
 const storageScript = `for directory; do
   [ ! -r "$directory/meta.properties" ] || ${buildPropertiesFilter("meta", ["cluster.id", "node.id", "broker.id"])} <"$directory/meta.properties"
 done; exit 0`;
@@ -45,7 +48,10 @@ done; exit 0`;
 export interface Configured {
   readonly isWhole: boolean;
   readonly clusterId: string;
-  /** As its storage has it: with ZooKeeper a broker may have been given its number there. */
+  /**
+   * The node ID from meta.properties. In ZooKeeper mode the ID may be generated and so be missing from the
+   * configuration.
+   */
   readonly nodeId: string | null;
   setting(name: string): string | null;
 }
@@ -68,7 +74,9 @@ export function parseConfigured(text: string, argv: readonly string[] = []): Con
   };
 }
 
-/** `--override name=value` and `--override=name=value` win over the file. */
+/**
+ * Lists the settings passed as `--override name=value` or `--override=name=value`, which take precedence over the file.
+ */
 function listOverrides(argv: readonly string[]): readonly (readonly [string, string])[] {
   return argv.flatMap((word, at) => {
     const pair = argv[at - 1] === "--override" ? word : /^--override=(.*)$/s.exec(word)?.[1];
@@ -88,7 +96,10 @@ export interface Listener {
   readonly port: number;
 }
 
-/** `PLAINTEXT://k1:9092,CONTROLLER://k1:9093`, each with the protocol that its name stands for. Kafka ignores the case of names. */
+/**
+ * Parses listeners such as `PLAINTEXT://k1:9092,CONTROLLER://k1:9093` and maps each name to its security protocol.
+ * Names are case-insensitive, as in Kafka.
+ */
 export function listenersOf({ setting }: Configured): readonly Listener[] {
   const protocols = new Map(
     (setting("listener.security.protocol.map") ?? "")
@@ -143,12 +154,12 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
         .objects("brokers")
         .map((broker) => broker.text("host"));
     } catch (error) {
-      // It belongs to the cluster though it does not answer now; the reason is shown beside it.
+      // The broker is still a cluster member although it is not responding. The error is shown next to it.
       problems.push(ask.reasonOf(error));
       return [];
     }
   };
-  // A controller does not tell where the brokers are.
+  // A controller does not report the brokers' addresses.
   if (!settings.isBroker) problems.push(sentence("kafka/begin-at-a-broker", { node }));
   const brokers = settings.isBroker ? await neighbours() : [];
   return {
@@ -160,7 +171,9 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
   };
 }
 
-/** `101@q1:9093,102@q2:9093`, or without the numbers where the quorum can change. */
+/**
+ * Lists the controller hosts from a setting such as `101@q1:9093,102@q2:9093`. A dynamic quorum lists them without IDs.
+ */
 function controllersIn({ setting }: Configured): readonly string[] {
   const text = `${setting("controller.quorum.voters") ?? ""},${setting("controller.quorum.bootstrap.servers") ?? ""}`;
   return text.split(",").flatMap((one) => /^\s*(?:\d+@)?\[?(.+?)\]?:\d+\s*$/.exec(one)?.[1] ?? []);
@@ -183,7 +196,8 @@ function settingsOf(
     ...mapAddress(process, listener.host, listener.port),
   }));
   const ofControllers = all.find(({ name }) => controllerNames.includes(name));
-  // A listener without a login is preferred, then the inter-broker one: metadata omits brokers that lack the caller's listener.
+  // Prefer a listener that needs no login, then the inter-broker listener, because metadata omits brokers that lack the
+  // caller's listener.
   const interBroker = setting("inter.broker.listener.name") ?? setting("security.inter.broker.protocol") ?? "PLAINTEXT";
   const rank = ({ name, protocol }: Listener): number =>
     2 * Number(protocol.startsWith("SASL")) + Number(name !== interBroker.toUpperCase());

@@ -3,7 +3,10 @@ import { known } from "../shared/figure-of";
 import { kafkaVoting, quorumEvidence } from "./quorum";
 import { controllersOf, type KafkaSnapshot } from "./snapshot";
 
-/** Who votes, behind the one that leads, and who holds partitions; a server that does both stands with the first. */
+/**
+ * Draws the controllers, linked to the active controller, and the brokers. A server with both roles is drawn with the
+ * controllers.
+ */
 export function kafkaDrawing(snapshot: KafkaSnapshot): Drawing {
   const controllers = controllersOf(snapshot).map(({ member }) => member);
   const brokers = snapshot.servers.map(({ member }) => member).filter((member) => !controllers.includes(member));

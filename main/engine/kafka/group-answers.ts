@@ -4,7 +4,7 @@ import type { JsonObject } from "../../probe/parse/json";
 
 export interface ListedGroup {
   readonly name: string;
-  /** In Kafka's own words: `Stable`, `Empty` where nobody reads, `PreparingRebalance`. */
+  /** The group state as Kafka names it, such as `Stable`, `Empty` (no consumers) or `PreparingRebalance`. */
   readonly state: string;
 }
 
@@ -15,7 +15,7 @@ export function parseGroups(text: string): readonly ListedGroup[] {
     .map((group) => ({ name: group.text("groupId"), state: group.textOrNull("groupState") ?? "Unknown" }));
 }
 
-/** Offsets by `topic-index`. */
+/** Offsets keyed by `topic-index`. */
 export type Offsets = ReadonlyMap<string, number>;
 
 function offsetsOf(topics: readonly JsonObject[], offsetName: string): Offsets {
@@ -23,7 +23,8 @@ function offsetsOf(topics: readonly JsonObject[], offsetName: string): Offsets {
     topics.flatMap((topic) =>
       topic
         .objects("partitions")
-        // -1 where nothing was committed; an error concerns its partition alone.
+        // Skip partitions with an error, which affects only that partition, and those with offset -1, which means that
+        // nothing was committed.
         .filter((partition) => partition.number("errorCode") === 0 && partition.number(offsetName) >= 0)
         .map((partition) => {
           const name = nameOfPartition({ topic: topic.text("name"), index: partition.count("partitionIndex") });
@@ -33,16 +34,16 @@ function offsetsOf(topics: readonly JsonObject[], offsetName: string): Offsets {
   );
 }
 
-/** By group, its committed offsets; null for a group that this broker does not report now. */
+/** The committed offsets of each group, or null for a group that this broker cannot currently report. */
 export interface Committed extends ReadonlyMap<string, Offsets | null> {
   /** Groups that the login may list but not describe. */
   readonly denied: readonly string[];
 }
 
-/** `GROUP_AUTHORIZATION_FAILED` */
+/** Kafka's `GROUP_AUTHORIZATION_FAILED` error code. */
 const groupDenied = 30;
 
-/** `OffsetFetch`, in the form of version 8; older versions are converted to it. */
+/** Parses an `OffsetFetch` response in the version 8 format. Older versions are converted to that format first. */
 export function parseCommitted(text: string): Committed {
   const what = "the committed offsets";
   const answer = answered(what, text);
@@ -60,12 +61,15 @@ export function parseCommitted(text: string): Committed {
   return Object.assign(offsets, { denied });
 }
 
-/** `ListOffsets`: behind the last message of each partition that the broker leads. */
+/** Parses a `ListOffsets` response: the end offset of each partition that the broker leads. */
 export function parseEnds(text: string): Offsets {
   return offsetsOf(answered("the ends of the partitions", text).objects("topics"), "offset");
 }
 
-/** By group the partitions that its consumers read now, as `topic-index`; null for one that this broker does not tell of now. */
+/**
+ * The partitions assigned to each group's consumers, as `topic-index`. Null for a group that this broker cannot
+ * currently report.
+ */
 export type Assigned = ReadonlyMap<string, readonly string[] | null>;
 
 /** `DescribeGroups`: `{"groups":[{"groupId":"billing","protocolType":"consumer","members":[{"memberAssignment":"AAAAAAABAAZvcmRlcnM…"}]}]}` */
@@ -83,10 +87,10 @@ export function parseAssigned(text: string): Assigned {
   );
 }
 
-/** As consumers tell one another: a version, then each topic by name with the numbers of its partitions. */
+/** Decodes a consumer protocol assignment: a version, followed by each topic's name and partition numbers. */
 function assignmentOf(base64: string): readonly string[] {
   const bytes = Buffer.from(base64, "base64");
-  // A consumer that has just joined has none yet.
+  // A consumer that has just joined has no assignment yet.
   if (bytes.length === 0) return [];
   let at = 2;
   const next = (width: number): number => {
@@ -107,7 +111,10 @@ function assignmentOf(base64: string): readonly string[] {
   }
 }
 
-/** `ConsumerGroupDescribe`, of groups whose brokers assign: `{"groups":[{"groupId":"…","members":[{"assignment":{"topicPartitions":[…]}}]}]}` */
+/**
+ * Parses `ConsumerGroupDescribe`, for groups that use server-side assignment:
+ * `{"groups":[{"groupId":"…","members":[{"assignment":{"topicPartitions":[…]}}]}]}`
+ */
 export function parseAssignedByBroker(text: string): Assigned {
   return new Map(
     answered("what the consumers read", text)
@@ -128,7 +135,10 @@ export function parseAssignedByBroker(text: string): Assigned {
   );
 }
 
-/** Pure. Messages written between two readings of a broker's ends, to what it led at both; null where it leads only others now. */
+/**
+ * Counts the messages written between two readings of a broker's end offsets, over the partitions that it led in both.
+ * Returns null if it now leads only other partitions.
+ */
 export function written(before: Offsets, now: Offsets): number | null {
   let count = now.size === 0 ? 0 : null;
   for (const [partition, end] of now) {

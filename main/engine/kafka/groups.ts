@@ -5,18 +5,26 @@ import type { ListedGroup, Offsets } from "./group-answers";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
 
-/** A consumer group, as the broker tells that keeps it. */
+/** A consumer group, as reported by its coordinator. */
 export interface Group {
   readonly name: string;
   readonly state: string;
   readonly keptBy: string;
-  /** Partitions that it ever committed to, with how far. */
+  /** The committed offset of every partition that the group has ever committed to. */
   readonly committed: Offsets | null;
-  /** Messages that it has not read yet, of every topic it ever committed to; null where an end or a commit is not known, or it never committed. */
+  /**
+   * The group's total lag in messages, over every topic that it has committed to. Null if an end offset or committed
+   * offset is unknown, or the group has never committed.
+   */
   readonly waiting: number | null;
-  /** What its consumers read now, since the reading before; null until there are two, and where nobody tells what they read. */
+  /**
+   * The progress on the assigned partitions since the previous reading. Null until there are two readings, or if the
+   * assignment is unknown.
+   */
   readonly since: Since | null;
-  /** Nobody is in it. `since` then tells of all that it ever committed to. */
+  /**
+   * True if the group has no members. In that case `since` covers every partition that the group has ever committed to.
+   */
   readonly isEmpty: boolean;
   readonly evidence: EvidenceId;
 }
@@ -26,18 +34,21 @@ interface Since {
   readonly partitions: readonly Read[];
 }
 
-/** One partition that a consumer reads. */
+/** A consumer group's progress on one partition. */
 export interface Read {
   readonly partition: string;
-  /** Up to where it has read. */
+  /** The committed offset. */
   readonly at: number;
-  /** Messages committed since the reading before; less than nothing where somebody set the group back. */
+  /**
+   * The number of messages committed since the previous reading. Negative if the offsets were reset to an earlier
+   * position.
+   */
   readonly read: number;
   readonly waiting: number;
   readonly waitingBefore: number;
 }
 
-/** Kafka's word for a group that nobody is in. */
+/** Kafka's state name for a group without members. */
 const empty = "Empty";
 
 type Member = MemberReadings<typeof kafkaSettings, KafkaProbes>;
@@ -45,7 +56,7 @@ type Told = Member["readings"];
 
 const valueOf = <T>(reading: Reading<T> | undefined): T | null => (reading?.kind === "value" ? reading.value : null);
 
-/** Pure. All groups, those that have most to read first. */
+/** Lists all consumer groups, largest lag first. */
 export function groupsIn(members: readonly Member[]): readonly Group[] {
   const ends = endsIn(members.map(({ readings }) => readings));
   const endsBefore = endsIn(members.flatMap(({ previous }) => previous ?? []));
@@ -65,13 +76,13 @@ export function groupsIn(members: readonly Member[]): readonly Group[] {
     .sort((one, other) => weightOf(other) - weightOf(one) || one.name.localeCompare(other.name));
 }
 
-/** What is not known may be the most. */
+/** An unknown lag sorts first, because it may be the largest. */
 const weightOf = ({ waiting, committed }: Group): number => waiting ?? (committed?.size === 0 ? 0 : Infinity);
 
-/** Every partition's end, as the broker tells that leads it. */
+/** Merges the end offsets that each partition's leader reports. */
 function endsIn(all: readonly Told[]): Offsets {
   const ends = new Map<string, number>();
-  // Without a list in between: there are tens of thousands.
+  // Avoid an intermediate array, because there can be tens of thousands of partitions.
   for (const told of all) valueOf(told.ends)?.forEach((end, partition) => ends.set(partition, end));
   return ends;
 }
@@ -82,7 +93,7 @@ function waitingOf(read: Offsets | null, ends: Offsets): number | null {
   for (const [partition, offset] of read) {
     const end = ends.get(partition);
     if (end === undefined) return null;
-    // The two are read a moment apart.
+    // Clamp to zero, because the end offset and the committed offset are read at slightly different times.
     waiting += Math.max(0, end - offset);
   }
   return waiting;
@@ -97,7 +108,8 @@ function sinceOf(
 ): Since | null {
   const offsets = valueOf(now.committed)?.get(name);
   const offsetsBefore = valueOf(before.committed)?.get(name);
-  // While its partitions are shared out anew nobody has any; where that lasts, nobody reads what it read before.
+  // No partitions are assigned during a rebalance. If that lasts for two readings, treat all previously committed
+  // partitions as not being consumed.
   const isUnread = state === empty || [now, before].every((told) => assignedTo(name, told)?.length === 0);
   const assigned = isUnread ? [...(offsets?.keys() ?? [])] : assignedTo(name, now);
   const seconds = (now.committed.evidence.takenAt - before.committed.evidence.takenAt) / 1000;
@@ -118,10 +130,10 @@ const assignedTo = (name: string, { assigned, assignedByBroker }: Told): readonl
 const sumOf = (reads: readonly Read[], pick: (one: Read) => number): number =>
   reads.reduce((sum, one) => sum + pick(one), 0);
 
-/** Of all partitions that its consumers read, together. */
+/** A consumer group's progress, summed over all its assigned partitions. */
 export interface Progress extends Pick<Read, "read" | "waiting" | "waitingBefore">, Pick<Since, "seconds"> {}
 
-/** How it gets on; null until that is known. */
+/** Returns the group's progress between the last two readings, or null if it is not known yet. */
 export function progressOf({ since }: Group): Progress | null {
   if (since === null) return null;
   const { partitions, seconds } = since;
@@ -133,7 +145,10 @@ export function progressOf({ since }: Group): Progress | null {
   };
 }
 
-/** How long ago the message was written that it reads next, by how fast messages came lately; null where that cannot be told. */
+/**
+ * Estimates the age of the group's next unread message from the recent write rate. Returns null if no estimate is
+ * possible.
+ */
 export function behindMs(group: Group): number | null {
   const progress = progressOf(group);
   if (progress === null) return null;
@@ -143,19 +158,22 @@ export function behindMs(group: Group): number | null {
   return written <= 0 ? null : (waiting / written) * seconds * 1000;
 }
 
-/** Of what its consumers read, the partitions with more to read than before in which nothing was committed. */
+/** Lists the assigned partitions that had lag in both readings and no new commits. */
 export function standingStill({ since, isEmpty }: Group): readonly Read[] {
   if (isEmpty) return [];
-  // The last message of a partition may be the mark of a transaction, which nobody reads.
+  // Ignore a lag of 1, because the last record may be a transaction marker, which is never consumed.
   return (since?.partitions ?? []).filter(
     ({ read, waiting, waitingBefore }) => read === 0 && waiting > 1 && waitingBefore > 1,
   );
 }
 
-/** The command line's own consumer makes up such a name each time it is started, and never reads under it again. */
+/** Matches the group names that the console consumer generates on each start and never reuses. */
 const madeUpName = /^console-consumer-\d+$/;
 
-/** Nobody is in it, nothing was committed, and more was written. Consumers that choose their partitions themselves commit without being in it. */
+/**
+ * Returns true if the group has no members, committed nothing, and its lag grew. Commits are checked because consumers
+ * with manually assigned partitions commit without being members.
+ */
 export function isLeftAlone(group: Group): boolean {
   const progress = progressOf(group);
   if (!group.isEmpty || progress === null || madeUpName.test(group.name)) return false;

@@ -18,7 +18,7 @@ import { firstOf, toldOf } from "./told";
 type Rule = HealthRule<KafkaSnapshot>;
 
 const cluster: Subject = { kind: "cluster" };
-/** Kafka's own measure, `leader.imbalance.per.broker.percentage`. */
+/** The default of Kafka's `leader.imbalance.per.broker.percentage`. */
 const notPreferredShare = 0.1;
 const fullDegradedShare = 0.95;
 const filesWatchShare = 0.8;
@@ -28,7 +28,10 @@ const each = ofEachMember<"served" | "liveness" | "directories" | "usage", Serve
   "served",
 );
 
-/** A rule over partitions as the cluster tells them; a few are named. */
+/**
+ * Defines a health rule over the partitions in the cluster metadata. The finding names the first few affected
+ * partitions.
+ */
 function ofPartitions(
   code: FindingCode,
   level: "critical" | "degraded" | "watch",
@@ -56,7 +59,8 @@ export const kafkaHealth: readonly Rule[] = [
     explains: ofMembers,
     find: (snapshot) => {
       const controllers = controllersOf(snapshot);
-      // A leader keeps its role for some seconds after it has lost its majority, and before 3.7 for ever.
+      // Count the live voters, because a leader keeps its role for several seconds after losing its majority, and
+      // indefinitely before 3.7.
       const voters = snapshot.quorum?.voters ?? [];
       const hasMajority =
         snapshot.quorum !== null &&
@@ -116,19 +120,20 @@ export const kafkaHealth: readonly Rule[] = [
     ({ partitions }) => partitions.filter(({ lacking }) => lacking.length > 0),
     ["kafka/PartitionsAtMinimum"],
   ),
-  // One that has all its replicas and no more than it needs was made so: what may fail tells it.
+  // Skip partitions that are at the minimum with all replicas in sync. They are configured that way, and the fault
+  // tolerance view shows it.
   ofPartitions("kafka/PartitionsAtMinimum", "degraded", ({ partitions }) =>
     partitions.filter((one) => one.lacking.length > 0 && !isOffline(one) && one.inSync.length === one.least),
   ),
   each("kafka/HasLastCopies", "degraded", ({ nodeId, standing }, { offline }) => {
-    // One that serves had them in a directory that has failed, which is told by itself.
+    // If the broker is serving, the replicas were in a failed log directory, which is reported as a separate finding.
     if (standing.kind === "broker" || standing.kind === "combined") return null;
     const own = offline.filter(({ eligible }) => eligible.includes(nodeId));
     return own.length === 0 ? null : { facts: toldOf(own) };
   }),
   ofPartitions("kafka/PartitionsShareRack", "watch", ({ racks, layout }) => {
     const moving = layout?.from.moving;
-    // While it is moved it has its old replicas and its new ones.
+    // Skip partitions that are being reassigned, because they temporarily have both their old and new replicas.
     return (racks?.crowded ?? []).filter((one) => moving?.kind !== "value" || !moving.value.has(nameOfPartition(one)));
   }),
   ofPartitions("kafka/LeadersNotPreferred", "watch", (snapshot) => {
@@ -160,10 +165,10 @@ export const kafkaHealth: readonly Rule[] = [
           layout,
           directories,
           configs,
-          // With ZooKeeper the controller alone tells what is being moved.
+          // In ZooKeeper mode only the controller reports reassignments.
           ...(site.settings.usesZooKeeper ? [] : [moving]),
           ...groupReadings,
-          // Without an answer the ends of its partitions have none either, which is told already.
+          // If this request got no response, the end offsets request got none either, and that is already reported.
           ...(openWrites.kind === "not-there" ? [openWrites] : []),
         ],
       })),
@@ -200,7 +205,7 @@ export const kafkaHealth: readonly Rule[] = [
   each("kafka/BrokerEmpty", "watch", ({ standing, nodeId }, snapshot) => {
     const { layout, partitions } = snapshot;
     const serves = standing.kind === "broker" || standing.kind === "combined";
-    // In a cluster that has just begun there is nothing to share out yet.
+    // Skip a new cluster, which has too few partitions to give every broker one.
     if (!serves || layout === null || partitions.length < layout.brokers.length) return null;
     return heldBy(snapshot, nodeId).replicas === 0 ? {} : null;
   }),
@@ -230,7 +235,10 @@ function isOffline({ leader }: JudgedPartition): boolean {
   return leader < 0;
 }
 
-/** Without ZooKeeper no new leader is elected, and the metadata go on naming one that is down. */
+/**
+ * Lists the offline partitions. While ZooKeeper is down no new leader is elected, so the metadata may still name a
+ * leader that is down.
+ */
 function listOfflinePartitions({ partitions, gone, zooKeeperOutage }: KafkaSnapshot): readonly JudgedPartition[] {
   return partitions.filter((one) => isOffline(one) || (zooKeeperOutage === "lost" && gone.has(one.leader)));
 }

@@ -8,7 +8,10 @@ import { kafkaVoting } from "./quorum";
 import { serverIn, unwatchedBrokers, type KafkaSnapshot, type Server } from "./snapshot";
 import { firstOf } from "./told";
 
-/** Of a server that is broker and controller in one process the worse of the two counts, and nothing is said where only one is known to be well. */
+/**
+ * Assesses the impact of losing each server. A combined broker and controller gets the worse of its two results, and no
+ * result if only one role is known to be safe to lose.
+ */
 export function kafkaIfGone(snapshot: KafkaSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const endedBrokers = new Set([
     ...snapshot.gone,
@@ -34,22 +37,28 @@ export function kafkaIfGone(snapshot: KafkaSnapshot, ended: ReadonlySet<string>)
 
 const brokersOf = ({ layout }: KafkaSnapshot): readonly number[] => (layout?.brokers ?? []).map(({ id }) => id);
 
-/** Brokers in sync for partitions of which it was not read how many must be: without one of them these may refuse writes. */
+/**
+ * Finds the in-sync brokers of partitions whose `min.insync.replicas` is unknown. Losing such a broker may make those
+ * partitions reject writes.
+ */
 function unsureWithout(partitions: readonly JudgedPartition[]): ReadonlySet<number> {
   return new Set(partitions.flatMap(({ least, inSync }) => (least === null ? inSync : [])));
 }
 
-/** Partitions that get worse when one broker stops. */
+/** The partitions that are affected when one broker stops. */
 export interface Lost<P> {
-  /** Nobody in sync is left to lead them. */
+  /** The partitions that would have no in-sync replica left to become leader. */
   readonly offline: readonly P[];
-  /** They took writes that wait for all replicas, and refuse them then. */
+  /** The partitions that accept `acks=all` writes but would start rejecting them. */
   readonly readOnly: readonly P[];
-  /** No other broker in service has a copy, not even an old one. */
+  /** The partitions that would have no replica on any active broker, not even an out-of-sync replica. */
   readonly withoutCopy: readonly P[];
 }
 
-/** Pure. By broker in service, in one pass over the partitions: a large cluster has tens of thousands. */
+/**
+ * Computes the affected partitions for each active broker in a single pass, because a large cluster has tens of
+ * thousands of partitions.
+ */
 export function lostWithEach<P extends Pick<JudgedPartition, "leader" | "replicas" | "inSync" | "least">>(
   partitions: readonly P[],
   inService: ReadonlySet<number>,
@@ -101,7 +110,10 @@ function brokerGone(
 
 type Felt = (partitions: readonly JudgedPartition[]) => { readonly topics: string; readonly groups: string };
 
-/** Tells the topics of some partitions, and the groups that read from them. Who reads what is worked out once, and only where it is asked. */
+/**
+ * Returns a function that names the topics of the given partitions and the consumer groups that read them. The group
+ * index is built once, on first use.
+ */
 function feltIn(snapshot: KafkaSnapshot): Felt {
   const { groups, servers } = snapshot;
   const isRead =

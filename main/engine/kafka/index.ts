@@ -28,7 +28,7 @@ import { kafkaIfGone } from "./if-gone";
 import { kafkaVersions } from "./supported-versions";
 import { kafkaTolerance } from "./tolerance";
 
-/** Kafka with KRaft or ZooKeeper, over its own protocol. */
+/** The engine for Kafka in KRaft or ZooKeeper mode. It uses the Kafka wire protocol. */
 export const kafka = defineEngine({
   id: "kafka",
   settings: kafkaSettings,

@@ -5,10 +5,16 @@ import type { ServiceControl } from "../shared/service-control";
 
 export const mainClass = "kafka.Kafka";
 
-/** Kafka's scripts build the class path from their own directory: `bin/../libs/` in Apache's archive, `bin/../share/java/` in Confluent's. */
+/**
+ * Matches the class path entries that Kafka's scripts add relative to their own directory: `bin/../libs/` for Apache
+ * and `bin/../share/java/` for Confluent.
+ */
 const scriptsOwnEntry = /^((?:.*\/)?(?:bin|\.))\/\.\.\/(libs|share\/java)\//;
 
-/** The start script that the server's class path points to; null if it was started some other way. */
+/**
+ * Returns the start script that the server's class path points to, or null if the server was not started by Kafka's
+ * script.
+ */
 export function findStartScript(process: HostProcess): string | null {
   const [, directory, layout] =
     listClassPath(process)
@@ -19,7 +25,10 @@ export function findStartScript(process: HostProcess): string | null {
     : resolvePath(process, `${directory}/kafka-server-start${layout === "libs" ? ".sh" : ""}`);
 }
 
-/** A hand-started server is started by Kafka's script again, with the same file and overrides. */
+/**
+ * Determines how to restart the server. A manually started server is restarted with Kafka's script, using the same
+ * configuration file and overrides.
+ */
 export function findKafkaControl(process: HostProcess, script: string | null): ServiceControl {
   const [file, ...overrides] = process.argv.slice(process.argv.indexOf(mainClass) + 1);
   const logs = findSystemProperty(process, "kafka.logs.dir");
@@ -33,7 +42,10 @@ export function findKafkaControl(process: HostProcess, script: string | null): S
   });
 }
 
-/** Removes what the scripts added, which would otherwise grow with each start and name the jars of an earlier release. */
+/**
+ * Removes the values that Kafka's scripts added to the environment. They would otherwise grow with each start and refer
+ * to the JARs of an earlier release.
+ */
 function restoreEnvironment(found: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const { CLASSPATH: classPath, KAFKA_LOG4J_OPTS: logging } = found;
   return {

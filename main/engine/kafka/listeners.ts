@@ -4,8 +4,8 @@ import { answered, refuse } from "./answers";
 export const listenerSettings = ["listeners", "advertised.listeners"];
 
 /**
- * Listeners that accept connections from other hosts but advertise a loopback address, from `DescribeConfigs` of the broker.
- * A listener that is also bound to loopback is local on purpose.
+ * Returns the listeners that accept remote connections but advertise a loopback address, from the broker's
+ * `DescribeConfigs` response. A listener that is also bound to loopback is intentionally local and is skipped.
  */
 export function parseMisadvertised(text: string): readonly string[] {
   const results = answered("the broker's listeners", text).objects("results");

@@ -5,14 +5,14 @@ import { hostTimeBy } from "../shared/log-time";
 import type { kafkaSettings } from "./settings";
 
 /**
+ * Kafka's log sources and patterns. Timestamps are in the host's local time, without a time zone:
  * ```
  * [2026-12-17 09:14:02,118] INFO [Partition orders-0 broker=1] Shrinking ISR from 1,2,3 to 1,2. … (kafka.cluster.Partition)
  * ```
- * The time is the host's own, without a zone.
  */
 export const kafkaLogs: EngineLogs<typeof kafkaSettings> = {
   sources: ({ settings }) => {
-    // Where Kafka's own configuration has a controller write whom it takes out of service.
+    // With Kafka's default logging configuration, a controller logs the fencing of brokers to controller.log.
     const ofController = settings.isBroker ? "" : settings.logFile.replace(/[^/]+$/, "controller.log");
     return [
       ...(ofController === "" ? [] : [{ kind: "file", path: ofController } as const]),

@@ -5,7 +5,7 @@ import { figureOf, known, missing, none, nothing } from "../shared/figure-of";
 import type { Held } from "./partitions";
 import { heldBy, type KafkaSnapshot, type Server } from "./snapshot";
 
-/** One entry a server, with the figures of the members table. */
+/** Returns one entry per server, with the metrics shown in the members table. */
 export function kafkaMembers(snapshot: KafkaSnapshot): readonly EngineMember[] {
   return snapshot.servers.map((server) => ({
     member: server.member,
@@ -61,7 +61,7 @@ function roleOf({ quorum, layout }: KafkaSnapshot, { site, standing, nodeId, ser
   }
 }
 
-/** Partitions of which the cluster says this of a broker. */
+/** Returns one of a broker's partition counts, such as leaders or replicas, from the cluster metadata. */
 export function countFigure(snapshot: KafkaSnapshot, { site, served, nodeId }: Server, what: keyof Held): Figure {
   const { id } = served.evidence;
   if (!site.settings.isBroker) return { state: "none", reason: sentence("kafka/no-broker"), evidence: id };

@@ -4,7 +4,7 @@ import { quote } from "../../ssh/quote";
 import { answered, nameOfPartition } from "./answers";
 import type { Offsets } from "./group-answers";
 
-/** By partition without a leader, the brokers that Kafka would elect when one of them is back. */
+/** For each leaderless partition, the brokers that Kafka would elect as leader if they came back. */
 export type Eligible = ReadonlyMap<string, readonly number[]>;
 
 /** `DescribeTopicPartitions`: `{"topics":[{"name":"drafts","partitions":[{"isrNodes":[],"eligibleLeaderReplicas":[1],"lastKnownElr":[1]}]}]}` */
@@ -16,14 +16,17 @@ export function parseEligible(text: string): Eligible {
         topic.objects("partitions").map((partition) => {
           const name = nameOfPartition({ topic: topic.text("name"), index: partition.count("partitionIndex") });
           const ids = [...partition.numbers("isrNodes"), ...partition.numbers("eligibleLeaderReplicas")];
-          // The last leader counts only where nobody is eligible: it may have lost what it had not flushed.
+          // Use the last known leader only if no replica is eligible, because it may have lost unflushed data.
           return [name, ids.length > 0 ? ids : partition.numbers("lastKnownElr")] as const;
         }),
       ),
   );
 }
 
-/** Builtins only. A broker writes down every five seconds up to where each of its partitions is acknowledged. */
+/**
+ * Builds a script that reads the high watermarks, which a broker checkpoints every five seconds. The script uses only
+ * shell builtins.
+ */
 export function checkpointScript(directories: readonly string[]): string {
   const files = directories.map((one) => quote([`${one}/replication-offset-checkpoint`]));
   return `for f in ${files.join(" ")}; do
@@ -31,7 +34,7 @@ export function checkpointScript(directories: readonly string[]): string {
 done 2>/dev/null; :`;
 }
 
-/** `drafts-0 10` */
+/** Parses lines of partition name and high watermark, such as `drafts-0 10`. */
 export function parseCheckpoint(text: string): Offsets {
   if (text.trim() === "") throw new NotThere(sentence("probe/not-told"));
   return new Map(

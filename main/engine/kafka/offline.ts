@@ -5,13 +5,16 @@ import type { Offsets } from "./group-answers";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
 
-/** A partition without a leader, and the two ways to one. */
+/** A partition without a leader, with its candidates for a clean and for an unclean election. */
 export interface Offline extends Partition {
-  /** Brokers that have all that was acknowledged; empty where nobody tells. */
+  /** The brokers that have every acknowledged message. Empty if unknown. */
   readonly eligible: readonly number[];
-  /** Its copies on brokers in service, in the order in which an unclean election takes them. `end`: null where it was not told. */
+  /**
+   * The replicas on active brokers, in the order that an unclean election tries them. `end` is the replica's end
+   * offset, or null if unknown.
+   */
   readonly copies: readonly { readonly id: number; readonly end: number | null }[];
-  /** It was acknowledged at least up to here; 0 where nothing tells. */
+  /** A lower bound for the highest acknowledged offset, or 0 if unknown. */
   readonly knownEnd: number;
 }
 
@@ -20,7 +23,10 @@ type Member = MemberReadings<typeof kafkaSettings, KafkaProbes>;
 const valuesOf = <T>(readings: readonly (Reading<T> | undefined)[]): readonly T[] =>
   readings.flatMap((one) => (one?.kind === "value" ? [one.value] : []));
 
-/** Pure. What brokers out of service tell of who is eligible may be of the past. */
+/**
+ * Lists the partitions without a leader. Eligibility is read only from active brokers, because fenced brokers may have
+ * stale metadata.
+ */
 export function offlineIn(
   members: readonly Member[],
   partitions: readonly Partition[],
@@ -36,7 +42,7 @@ export function offlineIn(
     const copies = partition.replicas
       .filter((id) => inService.has(id) && !hasLost(byId.get(id), partition))
       .map((id) => ({ id, end: valuesOf([byId.get(id)?.ownEnds])[0]?.get(name) ?? null }));
-    // Before 4.0 the last replica in sync stays in the list, though it is gone.
+    // Fall back to the ISR: before Kafka 4.0, the last in-sync replica stays in the ISR after it goes down.
     return {
       ...partition,
       eligible: told.find((one) => one.has(name))?.get(name) ?? partition.inSync,
@@ -46,14 +52,17 @@ export function offlineIn(
   });
 }
 
-/** Its copy lay in a log directory that has failed. */
+/** Returns true if the broker's replica of the partition was in a log directory that has failed. */
 function hasLost(readings: Member["readings"] | undefined, { topic, index }: Partition): boolean {
   const [directories = []] = valuesOf([readings?.directories]);
   const isThere = directories.some(({ sizes }) => sizes.get(topic)?.has(index) === true);
   return !isThere && directories.some(({ hasFailed }) => hasFailed);
 }
 
-/** The furthest of what a stopped broker left on its disk, what a leader told last, and what a consumer has read. */
+/**
+ * Returns the highest known offset of each partition, from stopped brokers' checkpoint files, the leaders' last
+ * reported end offsets and the consumers' committed offsets.
+ */
 function knownEnds(members: readonly Member[], wanted: ReadonlySet<string>): Offsets {
   const ends = new Map<string, number>();
   for (const { readings, previous } of members) {

@@ -2,19 +2,30 @@ import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError, type Probe } from "../../probe/probe";
 import { logDirectoriesOf, type KafkaSite } from "./settings";
 
-/** One log directory as it lies on its host, which a broker that has given it up does not tell. */
+/**
+ * The state of a log directory on the host's file system. A broker does not report this for a directory that it has
+ * taken offline.
+ */
 export interface DirectoryOnDisk {
   readonly path: string;
-  /** `closed`: Kafka's own account may not look into it or write there. `formatted`: whose it is stands in it, in `meta.properties`. */
+  /**
+   * The directory's contents. `closed`: Kafka's account cannot read or write it. `formatted`: `meta.properties` names
+   * its cluster and node.
+   */
   readonly holds: "closed" | "nothing" | "lost+found" | "files" | "formatted";
-  /** Empty where it is not formatted. */
+  /** The cluster ID, or an empty string if the directory is not formatted. */
   readonly clusterId: string;
   readonly nodeId: string;
-  /** Where `/etc/fstab` wants a disk that is not mounted now: what lies there is not what the broker had. */
+  /**
+   * A mount point from `/etc/fstab` that should hold this directory but is not mounted. If set, the visible files are
+   * not the broker's data.
+   */
   readonly missingMount: string | null;
 }
 
-/** As Kafka's own account, and starts processes: so only a recovery asks. */
+/**
+ * Inspects the log directories as Kafka's account. The script starts several processes, so it runs only for recoveries.
+ */
 const onDiskScript = `
 for d do
  holds=closed cluster= node=
@@ -44,7 +55,7 @@ export function onDiskProbe(site: KafkaSite): Probe<readonly DirectoryOnDisk[]> 
 
 /** `directory formatted cluster=ZXZlbmtlZWwta2Fma2EtMQ node=3 mount= /var/lib/kafka/a` */
 export function parseOnDisk(text: string): readonly DirectoryOnDisk[] {
-  // The login may not run it as that account.
+  // Empty output means that the login is not allowed to run the script as Kafka's account.
   if (text.trim() === "") throw new NotThere(sentence("kafka/disk-unread"));
   return text
     .trim()

@@ -1,25 +1,28 @@
 import type { Partition } from "./answers";
 
-/** A partition with what its topic asks of it. */
+/** A partition together with its topic's replication requirements. */
 export interface JudgedPartition extends Partition {
-  /** Replicas that should be in sync and are not; one that is only being added is none of them. */
+  /** The replicas that should be in sync but are not. Replicas being added by a reassignment are excluded. */
   readonly lacking: readonly number[];
-  /** As many must be in sync for a write that waits for all; null where it was not read. */
+  /** The number of in-sync replicas required for an `acks=all` write, or null if the setting could not be read. */
   readonly least: number | null;
 }
 
-/** How many partitions one broker has a part in. */
+/** The partition counts of one broker. */
 export interface Held {
   readonly leaders: number;
   readonly replicas: number;
   readonly lacking: number;
-  /** They would lose their leader, or take no writes that wait for all, without it. */
+  /** The number of partitions that would lose their leader or reject `acks=all` writes without this broker. */
   readonly dependent: number;
-  /** Every other broker in service has a copy too, so none can take this one's. */
+  /**
+   * The number of partitions that already have a replica on every active broker, so this broker's replica cannot be
+   * moved.
+   */
   readonly everywhere: number;
-  /** Nothing else is lacking there. */
+  /** The number of partitions in which this broker holds the only out-of-sync replica. */
   readonly lackingAlone: number;
-  /** Nobody leads them, so nobody can send a copy either. */
+  /** The number of partitions that have no leader and therefore cannot be copied. */
   readonly leaderless: number;
 }
 
@@ -33,7 +36,10 @@ export const holdsNothing: Held = {
   leaderless: 0,
 };
 
-/** Pure. Of every broker in one pass: rules, figures and recoveries ask it of each broker, and a large cluster has tens of thousands of partitions. */
+/**
+ * Computes the counts for all brokers in a single pass. Rules, metrics and recoveries need them for every broker, and a
+ * large cluster has tens of thousands of partitions.
+ */
 export function heldByEach(
   partitions: readonly JudgedPartition[],
   inService: ReadonlySet<number>,

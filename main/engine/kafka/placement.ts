@@ -3,10 +3,13 @@ import { nameOfPartition, type LogDirectory } from "./answers";
 import { nameOf, type KafkaSnapshot } from "./snapshot";
 import type { Place, Placed } from "./board";
 
-/** From here on a disk is called nearly full, so nothing is laid on it beyond that. */
+/** A disk counts as nearly full at this usage, and reassignments never fill it further. */
 export const fullShare = 0.85;
 
-/** The brokers in service with the room they have, or why that is not known of all of them: a disk that fills up takes its replicas with it. */
+/**
+ * Lists the active brokers with their available space. Returns a blocker if the space of any broker is unknown, because
+ * a full disk takes its replicas offline.
+ */
 export function placesIn(snapshot: KafkaSnapshot): readonly Place[] | Sentence {
   const { layout } = snapshot;
   if (layout === null) return sentence("kafka/partitions-untold");
@@ -25,8 +28,9 @@ function roomOn({ servers }: KafkaSnapshot, id: number): number | null {
 }
 
 /**
- * Kafka lays a new replica into the directory with the fewest, not into the emptiest, so the fullest one counts for all. Directories whose disks
- * are alike to a thousandth are taken for parts of one disk: that may be too careful with new disks, and never fills one up.
+ * Estimates a broker's usable space from its fullest disk, because Kafka puts a new replica in the directory with the
+ * fewest replicas, not the most space. Directories with the same size and usage (to 0.1%) are assumed to share one
+ * disk. This may underestimate new disks but never overfills one.
  */
 function roomOf(directories: readonly LogDirectory[]): number | null {
   const disks = directories.map(({ disk, hasFailed }) => (hasFailed ? null : disk));
@@ -39,7 +43,10 @@ function roomOf(directories: readonly LogDirectory[]): number | null {
   return Math.max(0, Math.min(...rooms) * apart.size);
 }
 
-/** Every partition with the size of its largest copy; one that no broker tells a size of counts as empty, as it is on all that were read. */
+/**
+ * Lists every partition with the size of its largest replica. A partition for which no broker reports a size counts as
+ * empty.
+ */
 export function placedIn({ partitions, servers }: KafkaSnapshot): readonly Placed[] {
   const largest = new Map<string, Map<number, number>>();
   for (const { directories } of servers)
@@ -57,7 +64,7 @@ export function placedIn({ partitions, servers }: KafkaSnapshot): readonly Place
   }));
 }
 
-/** How much of these partitions lies on brokers that are still copying them, and how much there is to copy. */
+/** Returns the bytes copied so far and the total bytes to copy for the out-of-sync replicas of the named partitions. */
 export function copiedOf(
   { partitions, servers }: KafkaSnapshot,
   names: readonly string[],
@@ -81,14 +88,14 @@ export function copiedOf(
   return { copiedBytes, bytes };
 }
 
-/** As a condition keeps it: `orders-0:2,3 orders-1:3,1`. */
+/** Formats a placement as it is stored in a condition: `orders-0:2,3 orders-1:3,1`. */
 export function placementText(
   partitions: readonly { readonly topic: string; readonly index: number; readonly replicas: readonly number[] }[],
 ): string {
   return partitions.map((one) => `${nameOfPartition(one)}:${one.replicas.join(",")}`).join(" ");
 }
 
-/** The replicas by the name of the partition. */
+/** Parses a placement string into a map from partition name to replica list. */
 function wantedBy(placement: string): ReadonlyMap<string, string> {
   return new Map(
     placement.split(" ").map((one) => {
@@ -98,7 +105,7 @@ function wantedBy(placement: string): ReadonlyMap<string, string> {
   );
 }
 
-/** Partitions that are not where a placement has them; one that was deleted since is nowhere, and needs no place. */
+/** Lists the partitions that do not match a placement. Partitions that have since been deleted are ignored. */
 export function misplaced(
   { partitions }: KafkaSnapshot,
   placement: string,
@@ -112,7 +119,7 @@ export function misplaced(
   });
 }
 
-/** What a placement lays on each broker that has no copy yet. */
+/** Computes the bytes that each broker would receive for its new replicas under a placement. */
 function laidOnEach(snapshot: KafkaSnapshot, placement: string): ReadonlyMap<number, number> {
   const wanted = wantedBy(placement);
   const laid = new Map<number, number>();
@@ -123,7 +130,10 @@ function laidOnEach(snapshot: KafkaSnapshot, placement: string): ReadonlyMap<num
   return laid;
 }
 
-/** Why a placement may not be copied now: a broker that is to get copies is out of service, or its disks have filled up. The others do not matter. */
+/**
+ * Returns a blocker if a broker that would receive replicas is inactive or lacks disk space. Other brokers are not
+ * checked.
+ */
 export function whyNoRoom(snapshot: KafkaSnapshot, placement: string): Sentence | null {
   const { layout } = snapshot;
   if (layout === null) return sentence("kafka/partitions-untold");

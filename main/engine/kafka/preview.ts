@@ -6,7 +6,10 @@ export const addedBy = ({ replicas, to }: Move): readonly number[] => to.filter(
 export const copiedBytes = (moves: readonly Move[]): number =>
   moves.reduce((sum, move) => sum + move.bytes * addedBy(move).length, 0);
 
-/** What a person should know of moves before they approve them: how much is copied, for how long, and what comes of it. */
+/**
+ * Builds the warnings shown before moves are approved: how much data is copied, how long that takes, and the resulting
+ * distribution.
+ */
 export function previewOf(
   moves: readonly Move[],
   partitions: readonly Placed[],
@@ -39,7 +42,7 @@ export function previewOf(
   ];
 }
 
-/** The most bytes that one broker sends or receives: the limit is for each and each way. */
+/** Returns the most bytes that any one broker sends or receives. The throttle applies per broker and per direction. */
 function busiest(moves: readonly Move[]): number {
   const sent = new Map<string, number>();
   const add = (way: string, bytes: number): void => void sent.set(way, (sent.get(way) ?? 0) + bytes);
@@ -66,8 +69,8 @@ function ranges(now: readonly Placed[], then: readonly Placed[], places: readonl
 }
 
 /**
- * What `kafka-reassign-partitions --generate` would have copied for these brokers, on average: it lays every partition anew from a random broker
- * on, wherever it is now.
+ * Estimates how much `kafka-reassign-partitions --generate` would copy on average for these brokers. That tool
+ * reassigns every partition from a random starting broker, ignoring its current placement.
  */
 export function besideKafkasTool(partitions: readonly Placed[], brokers: readonly number[]): Sentence {
   const among = new Set(brokers);

@@ -53,11 +53,14 @@ import { parseVersions, type Versions } from "./versions";
 import { createZooKeeperProbes, findZooKeeperOutage, listZooKeeperViews } from "./zookeeper";
 
 export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
-  /** That it serves; every broker and controller answers it by itself. */
+  /** Checks that the server is serving. Every broker and controller answers this request locally. */
   readonly served: Probe<Served>;
   readonly layout: Probe<Layout>;
   readonly quorum: Probe<Quorum>;
-  /** The leading controller's own answer too, which a broker has fetched: for where this desktop cannot ask that controller. */
+  /**
+   * The active controller's quorum description, forwarded by a broker. Used if Evenkeel cannot query that controller
+   * directly.
+   */
   readonly quorumByBroker: Probe<Quorum>;
   readonly moving: Probe<Moving>;
   readonly configs: Probe<Configs>;
@@ -67,17 +70,20 @@ export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly groups: Probe<readonly ListedGroup[]>;
   readonly committed: Probe<Committed>;
   readonly ends: Probe<Offsets>;
-  /** Of groups that share the partitions out among themselves, and of those that their broker does it for. */
+  /**
+   * The partition assignments of groups that use client-side assignment. `assignedByBroker` covers groups that use
+   * server-side assignment.
+   */
   readonly assigned: Probe<Assigned>;
   readonly assignedByBroker: Probe<Assigned>;
-  /** What holds back consumers that read committed messages, as the leaders of the partitions know it. */
+  /** The open transactions that block `read_committed` consumers, as reported by the partition leaders. */
   readonly openWrites: Probe<readonly OpenWrite[]>;
   readonly transactions: Probe<readonly Transaction[]>;
   readonly idleProducers: Probe<ReadonlyMap<number, string>>;
   readonly eligible: Probe<Eligible>;
-  /** Of its copies of partitions without a leader. */
+  /** The end offsets of this broker's replicas of leaderless partitions. */
   readonly ownEnds: Probe<Offsets>;
-  /** What a stopped broker left on its disk of how far its partitions were. */
+  /** The high watermarks that a stopped broker left in its checkpoint files. */
   readonly checkpoint: Probe<Offsets>;
   readonly versions: Probe<Versions>;
   readonly usage: Probe<Usage>;
@@ -94,17 +100,20 @@ const largeBytes = 32 << 20;
 
 const settingsEveryMs = 30_000;
 
-/** Consumers commit every few seconds; those that commit once in a batch shall not look as if they stood still. */
+/**
+ * The polling interval for consumer groups. It is long so that consumers that commit only once per batch do not appear
+ * stalled.
+ */
 const groupsEveryMs = 60_000;
 
-/** Kafka's words for a producer's last transaction when none is open. */
+/** The Kafka transaction states in which a producer has no open transaction. */
 const ended = ["Empty", "CompleteCommit", "CompleteAbort"];
 const wantedOfIdle = { errorCode: {}, transactionStates: { transactionalId: {}, producerId: {} } };
 
-/** A server tells its features only to a client that names itself. */
+/** A server reports its features only to a client that sends its name and version. */
 const client = { clientSoftwareName: "evenkeel", clientSoftwareVersion: "1" };
 
-/** A probe that this kind of server has no answer to. */
+/** Creates a placeholder for a probe that does not apply to this kind of server. */
 function notAsked<T>(reason: Code): Probe<T> {
   return {
     ask: { kind: "read", script: ":" },
@@ -115,7 +124,7 @@ function notAsked<T>(reason: Code): Probe<T> {
   };
 }
 
-/** Of one broker, which nobody else tells. */
+/** Builds a request for one broker's own settings, which no other broker can report. */
 const settingsOf = (nodeId: number, configurationKeys: readonly string[]) =>
   ({
     request: "DescribeConfigs",
@@ -130,7 +139,10 @@ const ofQuorum = {
 const isAmongFirst = (count: number, { brokers }: Layout, nodeId: number): boolean =>
   brokers.slice(0, count).some(({ id }) => id === nodeId);
 
-/** A recovery looks every second, for hours where partitions are moved: no process is started for that on a broker whose disks are well. */
+/**
+ * Limits the disk inspection to brokers with a failed directory. A recovery polls every second, possibly for hours, and
+ * should not start processes on healthy brokers.
+ */
 const hasFailedDirectory = ({ directories }: Readings<KafkaProbes>): boolean =>
   directories.kind === "value" && directories.value.some(({ hasFailed }) => hasFailed);
 
@@ -138,7 +150,7 @@ function ask<T>(call: KafkaCall, parse: (text: string) => T): Probe<T> {
   return { ask: call, parse, deadlineMs: answerMs, maxBytes: largeBytes };
 }
 
-/** Makes probes that only a broker answers, asked no more often than this. */
+/** Returns a factory for broker-only probes that run at most once every `everyMs`. */
 function askerOf(site: KafkaSite, everyMs = 0) {
   return <T>(call: Parameters<typeof callOf>[1], parse: (text: string) => T): Probe<T> =>
     site.settings.isBroker ? { ...ask(callOf(site, call), parse), everyMs } : notAsked("kafka/no-broker");
@@ -169,7 +181,8 @@ export function kafkaProbes(site: KafkaSite): KafkaProbes {
     ...controllerProbes(site),
     quorumByBroker: {
       ...ofBroker(ofQuorum, parseQuorum),
-      // Only of one that a controller has just answered: any other would be waited for in vain. Two are enough.
+      // Query only a broker that has just had a response from a controller, because any other would time out. Two
+      // brokers are enough.
       isNeeded: ({ layout, moving }: Readings<KafkaProbes>) =>
         !usesZooKeeper && moving.kind === "value" && layout.kind === "value" && isAmongFirst(2, layout.value, nodeId),
     },
@@ -185,7 +198,10 @@ export function kafkaProbes(site: KafkaSite): KafkaProbes {
   };
 }
 
-/** A broker reads topic settings from ZooKeeper. While that is down, each such request would block one of its few request threads. */
+/**
+ * Creates the topic settings probe, which is skipped while ZooKeeper is down. A broker reads these settings from
+ * ZooKeeper, so each request would block one of its few request threads.
+ */
 function createConfigsProbe(site: KafkaSite): Probe<Configs> {
   const probe = askerOf(site, settingsEveryMs)(
     { request: "DescribeConfigs", body: {}, ofEvery: { topic: topicSettings } },
@@ -195,7 +211,7 @@ function createConfigsProbe(site: KafkaSite): Probe<Configs> {
   return { ...probe, isNeeded: (others) => findZooKeeperOutage(listZooKeeperViews(site, others)) === null };
 }
 
-/** Consumer groups and transactions. */
+/** Creates the probes for consumer groups and transactions. */
 function clientProbes(site: KafkaSite) {
   const { nodeId } = site.settings;
   const seldom = askerOf(site, groupsEveryMs);
@@ -216,7 +232,7 @@ function clientProbes(site: KafkaSite) {
   };
 }
 
-/** What tells of partitions without a leader costs nothing while there are none. */
+/** Creates the probes for leaderless partitions. They send no Kafka requests while every partition has a leader. */
 function offlineProbes(site: KafkaSite): Pick<KafkaProbes, "eligible" | "ownEnds" | "checkpoint"> {
   const { nodeId } = site.settings;
   const ofOffline = <T>(
@@ -228,7 +244,7 @@ function offlineProbes(site: KafkaSite): Pick<KafkaProbes, "eligible" | "ownEnds
     isNeeded: ({ layout }: Readings<KafkaProbes>) => layout.kind === "value" && isNeeded(layout.value),
   });
   return {
-    // All tell the same of it, and each would first list every partition there is: three are enough.
+    // Query only three brokers, because all return the same result and each must first list every partition.
     eligible: ofOffline(
       "DescribeTopicPartitions",
       parseEligible,
@@ -241,7 +257,8 @@ function offlineProbes(site: KafkaSite): Pick<KafkaProbes, "eligible" | "ownEnds
       ask: { kind: "read", script: checkpointScript(logDirectoriesOf(site)) },
       parse: parseCheckpoint,
       everyMs: groupsEveryMs,
-      // Not of one that hangs: its disk may, and the shell would with it.
+      // Read the checkpoint only on a stopped broker. A hung broker's disk may also be hung, which would block the
+      // shell.
       isNeeded: ({ liveness }: Readings<KafkaProbes>) =>
         site.settings.isBroker && liveness.kind === "value" && liveness.value.kind === "not-running",
     },

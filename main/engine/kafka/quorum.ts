@@ -4,8 +4,8 @@ import type { Voting } from "../shared/voting";
 import { controllersOf, nameOf, usuallyBehindMs, type KafkaSnapshot } from "./snapshot";
 
 /**
- * Controllers that may lead though none is seen to, by name: those that were not asked with success, and those that others follow and that are
- * not in the inventory.
+ * Lists the controllers that could be the leader although no leader was observed: those that could not be queried, and
+ * those that others follow but that are not in the inventory.
  */
 export function mayLead(snapshot: KafkaSnapshot): readonly string[] {
   const controllers = controllersOf(snapshot);
@@ -25,10 +25,10 @@ export function mayLead(snapshot: KafkaSnapshot): readonly string[] {
   ];
 }
 
-/** A voter that lacks something for longer than this does not count. */
+/** A voter that lags longer than this does not count as in sync. */
 const closeMs = 10_000;
 
-/** How the controllers decide, for the rules and conditions of any cluster that does so by a majority. */
+/** Adapts the KRaft controller quorum to the shared rules and conditions for majority-based clusters. */
 export const kafkaVoting: Voting<KafkaSnapshot> = {
   voters: (now) => now.quorum?.voters.length ?? 0,
   quorum: ({ quorum }) => (quorum === null ? null : Math.floor(quorum.voters.length / 2) + 1),
@@ -46,12 +46,18 @@ export const kafkaVoting: Voting<KafkaSnapshot> = {
   mayMiss: (now) => unknownAmong(controllersOf(now)).length > 0,
 };
 
-/** It has all that the leader has, as it is of one that was just started only when it has joined the others. */
+/**
+ * Returns true if the node has caught up with the leader's metadata. A node that has just started passes only after it
+ * has joined the quorum.
+ */
 export function keepsUp({ quorum }: KafkaSnapshot, nodeId: number): boolean {
   return (quorum?.read.get(nodeId) ?? Infinity) <= usuallyBehindMs;
 }
 
-/** What each controller answered, and what brokers fetched where none of them told of the quorum. */
+/**
+ * Lists the evidence IDs of each controller's quorum response, plus the responses forwarded by brokers if no controller
+ * described the quorum.
+ */
 export function quorumEvidence(snapshot: KafkaSnapshot): EvidenceId[] {
   const own = controllersOf(snapshot).map(({ quorum }) => quorum);
   const fetched = own.some(({ kind }) => kind === "value")

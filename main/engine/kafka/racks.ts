@@ -2,23 +2,27 @@ import { hostsToLose } from "../shared/quorum";
 import type { Layout } from "./answers";
 import type { JudgedPartition } from "./partitions";
 
-/** How the partitions lie in the racks of the brokers in service. */
+/** How the partitions are distributed over the racks of the active brokers. */
 export interface Racks {
   readonly count: number;
-  /** In fewer racks than they could be in. */
+  /** The partitions whose replicas span fewer racks than they could. */
   readonly crowded: readonly JudgedPartition[];
-  /** Whole racks that may fail before some partition refuses writes that wait for all; null where a topic's minimum was not read. */
+  /**
+   * The number of whole racks that can fail before a partition rejects `acks=all` writes. Null if a topic's
+   * `min.insync.replicas` could not be read.
+   */
   readonly tolerates: number | null;
 }
 
-/** Pure. Null where the cluster has one rack only, or a broker without one. */
+/** Computes the rack distribution. Returns null if the cluster has only one rack or if a broker has no rack. */
 export function racksOf(brokers: Layout["brokers"], partitions: readonly JudgedPartition[]): Racks | null {
   const racks = new Map(brokers.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack] as const])));
   const count = new Set(racks.values()).size;
   if (racks.size < brokers.length || count === 0) return null;
-  // Brokers that are out of service may be a whole other rack.
+  // Treat the cluster as single-rack only if all replicas are on active brokers, because inactive brokers may form
+  // another rack.
   if (count === 1 && partitions.every(({ replicas }) => replicas.every((id) => racks.has(id)))) return null;
-  // Nobody tells the rack of a broker that is out of service, so it is taken for one of its own.
+  // Kafka does not report the rack of an inactive broker, so treat that broker as a rack of its own.
   const rackOf = (id: number): string => racks.get(id) ?? `#${id}`;
   const crowded: JudgedPartition[] = [];
   let tolerates: number | null = count - 1;

@@ -2,34 +2,40 @@ import type { KafkaCall, KafkaLogin } from "../../probe/probe";
 import type { SettingFields, Site } from "../engine";
 import { tlsOf, tlsSettings } from "../shared/tls";
 
-/** What is known of one server; discovery fills it in. */
+/** The settings of one Kafka server, filled in by discovery. */
 export const kafkaSettings = {
-  /** Where it listens for clients, or for brokers where it is a controller alone; as seen from its own host. */
+  /**
+   * The address of the client listener, or of the controller listener on a controller-only server, as seen from the
+   * server's own host.
+   */
   host: { kind: "text", default: "127.0.0.1" },
   port: { kind: "number", default: 9092 },
   ...tlsSettings,
-  /** Who logs in, by SCRAM or PLAIN; empty where no login is wanted. */
+  /** The SASL user name (SCRAM or PLAIN). Empty if the listener requires no login. */
   user: { kind: "text", default: "" },
   isBroker: { kind: "flag", default: true },
-  /** Its cluster keeps its metadata there, and one of the brokers is the controller. */
+  /** True if the cluster stores its metadata in ZooKeeper and one of the brokers acts as the controller. */
   usesZooKeeper: { kind: "flag", default: false },
-  /** Its `zookeeper.connect`; empty if ZooKeeper is not to be queried. */
+  /** The broker's `zookeeper.connect` value. Empty if ZooKeeper should not be queried. */
   zooKeepers: { kind: "text", default: "" },
-  /** Where it listens as a controller; 0 where it is none. */
+  /** The port of the controller listener, or 0 if the server is not a controller. */
   controllerPort: { kind: "number", default: 0 },
   controllerHost: { kind: "text", default: "127.0.0.1" },
   controllerTls: { kind: "flag", default: false },
-  /** Who logs in where a broker listens as a controller too. */
+  /** The SASL user name for the controller listener of a combined broker and controller. */
   controllerUser: { kind: "text", default: "" },
   nodeId: { kind: "number", default: null },
-  /** As its command line names it, which tells its process from others: `config/server.properties` where it was started beside it. */
+  /**
+   * The configuration path exactly as it appears on the command line, which identifies the process. It may be relative,
+   * such as `config/server.properties`.
+   */
   configFile: { kind: "text", default: "" },
-  /** Where its copy of the cluster's metadata lies. */
+  /** The directory that holds the server's copy of the cluster metadata. */
   dataDirectory: { kind: "text", default: null },
-  /** Where a broker keeps its partitions, with commas; empty in clusters that were found before this was asked. */
+  /** The broker's log directories, separated by commas. If empty, as in older inventories, `dataDirectory` is used. */
   logDirectories: { kind: "text", default: "" },
   account: { kind: "text", default: "kafka" },
-  /** What starts and stops it, such as `systemd:kafka.service`. */
+  /** How the server is started and stopped, such as `systemd:kafka.service`. */
   control: { kind: "text", default: "" },
   logFile: { kind: "text", default: "" },
 } as const satisfies SettingFields;

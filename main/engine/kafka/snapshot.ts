@@ -24,7 +24,10 @@ import { perSecond, readFromDisk, type Usage } from "./usage";
 import type { Versions } from "./versions";
 import { findZooKeeperOutage, listZooKeeperViews, type ZooKeeperView } from "./zookeeper";
 
-/** What a server is now. A fenced broker runs and answers, and the controllers have taken it out of service. */
+/**
+ * The current state of a server. A fenced broker is running and responding, but the controllers have taken it out of
+ * service.
+ */
 export type Standing = { readonly kind: "broker" | "controller" | "combined" | "fenced" } | NotServing;
 
 export interface Server {
@@ -41,7 +44,7 @@ export interface Server {
   readonly moving: Reading<Moving>;
   readonly configs: Reading<Configs>;
   readonly rates: Reading<readonly Throttle[]>;
-  /** It told so at the look before. */
+  /** True if the previous poll showed a reassignment in progress, or could not read the reassignments. */
   readonly wasMoving: boolean;
   readonly misadvertised: Reading<readonly string[]>;
   readonly zooKeepers: readonly ZooKeeperView[];
@@ -51,7 +54,7 @@ export interface Server {
   readonly openWrites: Reading<readonly OpenWrite[]>;
   readonly transactionReadings: readonly Reading<unknown>[];
   readonly ends: Reading<Offsets>;
-  /** Written to the partitions that it leads; null until two readings tell. */
+  /** The rate of messages written to the partitions that this broker leads. Null until there are two readings. */
   readonly messagesPerSecond: number | null;
   readonly usage: Reading<Usage>;
   readonly diskReadBytesPerSecond: number | null;
@@ -64,12 +67,20 @@ export interface Server {
 
 export interface KafkaSnapshot {
   readonly servers: readonly Server[];
-  /** As the controller of the newest epoch tells that leads; null where none is seen to. */
+  /**
+   * The quorum as described by the active controller with the highest epoch. Null if no active controller was observed.
+   */
   readonly quorum: Quorum | null;
-  /** As most brokers tell it that keep up with a leading controller; null where none of these tells: the others would tell of the past. */
+  /**
+   * The cluster layout as reported by most of the brokers that are caught up with the active controller. Null if there
+   * is no such broker, because the others' metadata is stale.
+   */
   readonly layout: { readonly brokers: Layout["brokers"]; readonly from: Server } | null;
   readonly zooKeeperOutage: ReturnType<typeof findZooKeeperOutage>;
-  /** Servers proven to be stopped or hung. For some seconds Kafka goes on calling them in sync, and nothing may rest on that. */
+  /**
+   * The IDs of servers confirmed to be stopped or hung. Kafka lists them as in sync for a few more seconds, so checks
+   * must exclude them.
+   */
   readonly gone: ReadonlySet<number>;
   readonly partitions: readonly JudgedPartition[];
   readonly offline: readonly Offline[];
@@ -98,7 +109,7 @@ export function snapshotKafka(members: readonly Readings[]): KafkaSnapshot {
   const gone = new Set(
     servers.filter(({ standing }) => ["stopped", "hung"].includes(standing.kind)).map(({ nodeId }) => nodeId),
   );
-  // One that is out of service goes on telling of the groups and the ends of partitions that others have by now.
+  // Ignore fenced brokers, which keep reporting groups and end offsets that have since moved to other brokers.
   const serving = members.filter(({ site }) => inService?.has(site.settings.nodeId) ?? true);
   return {
     servers,
@@ -123,14 +134,23 @@ function quorumIn(members: readonly Readings[]): Quorum | null {
   return told.sort((one, other) => other.epoch - one.epoch)[0] ?? null;
 }
 
-/** A broker that is cut off from the controllers goes on telling what it knew, with every replica in sync. */
+/**
+ * The metadata lag beyond which a broker's layout is ignored. A broker cut off from the controllers keeps reporting
+ * stale metadata with every replica in sync.
+ */
 const mostBehindMs = 30_000;
-/** As far behind is every healthy one now and then. */
+/** The metadata lag that even a healthy server reaches occasionally. */
 export const usuallyBehindMs = 2_000;
-/** So many are held against each other: one alone may be odd, and all of a large cluster would be a long comparison in every look. */
+/**
+ * The number of brokers whose layouts are compared. A single broker may be wrong, and comparing all brokers of a large
+ * cluster on every poll is too slow.
+ */
 const comparedBrokers = 3;
 
-/** What most of the first that keep up tell; where none keeps up, what the one tells that is least behind, for as long as that may be believed. */
+/**
+ * Returns the majority layout among the first few caught-up brokers. If none is caught up, returns the layout of the
+ * least lagging broker within `mostBehindMs`.
+ */
 function bestLayout(
   members: readonly Readings[],
   { read }: Quorum,
@@ -148,7 +168,10 @@ function bestLayout(
   return toldByMost(upToDate.map((says) => ({ says, text: String(firstAlike(says)), epoch: 0 })));
 }
 
-/** With ZooKeeper one broker is the controller and tells the others: it is believed where it says so itself, and most that answer do. */
+/**
+ * Returns the controller's layout in ZooKeeper mode. A broker counts as the controller only if it names itself and most
+ * responding brokers agree.
+ */
 function layoutByZooKeeper(members: readonly Readings[]): ReturnType<typeof bestLayout> {
   const brokers = members.filter(({ site }) => site.settings.usesZooKeeper);
   const namedBy = ({ readings: { served } }: Readings): readonly string[] =>
@@ -161,7 +184,10 @@ function layoutByZooKeeper(members: readonly Readings[]): ReturnType<typeof best
     : { member: controller.site.member, layout: layout.value };
 }
 
-/** Without ZooKeeper no leader changes, so any broker's metadata are what clients get, even if the controller is down. */
+/**
+ * Returns any broker's layout while ZooKeeper is down. No leader can change then, so this is what clients see, even if
+ * the controller is down.
+ */
 function findFrozenLayout(members: readonly Readings[]): ReturnType<typeof bestLayout> {
   return (
     members.flatMap(({ site: { member }, readings: { layout } }) =>
@@ -170,7 +196,10 @@ function findFrozenLayout(members: readonly Readings[]): ReturnType<typeof bestL
   );
 }
 
-/** A controller that has lost its session goes on claiming the role. Its metadata are current only while ZooKeeper names it. */
+/**
+ * Returns true if ZooKeeper names the broker that supplied the layout as the controller. A controller that has lost its
+ * session keeps claiming the role, with stale metadata.
+ */
 export function isControllerConfirmed({ layout, zooKeeperOutage }: KafkaSnapshot): boolean {
   const isNamed = ({ controller }: ZooKeeperView): boolean =>
     controller?.kind === "value" && controller.value === layout?.from.nodeId;
@@ -178,7 +207,8 @@ export function isControllerConfirmed({ layout, zooKeeperOutage }: KafkaSnapshot
 }
 
 export function usesZooKeeper({ servers, quorum }: KafkaSnapshot): boolean {
-  // After a migration a retired broker may still be kept here.
+  // Also require that there is no KRaft quorum, because a retired ZooKeeper-mode broker may remain in the inventory
+  // after a migration.
   return quorum === null && servers.some(({ site }) => site.settings.usesZooKeeper);
 }
 
@@ -199,9 +229,10 @@ function judged({ partitions }: Layout, { moving, configs, versions }: Server): 
     const added = adding.size === 0 ? [] : (adding.get(nameOfPartition(partition)) ?? []);
     const lacking = replicas.filter((id) => !inSync.includes(id) && !added.includes(id));
     const asked = least.get(topic);
-    // Since 3.7 no more are needed than the partition has.
+    // Since Kafka 3.7, `min.insync.replicas` is capped at the partition's replica count.
     const needed = asked === undefined ? null : Math.min(asked, isCapped ? replicas.length : Infinity);
-    // Field by field: there are tens of thousands, and a spread takes several times as long.
+    // Copy the fields individually, because an object spread is several times slower for tens of thousands of
+    // partitions.
     return { topic, index, leader, replicas, inSync, lacking, least: needed };
   });
 }
@@ -231,14 +262,20 @@ function serverOf({ site, reachability, readings, previous }: Readings, inServic
   };
 }
 
-/** The offsets of the other groups are still used. */
+/**
+ * Reports the reading as incomplete if access to some groups was denied. The offsets of the other groups are still
+ * used.
+ */
 function exposeDeniedGroups(committed: Reading<Committed>): Reading<unknown> {
   if (committed.kind !== "value" || committed.value.denied.length === 0) return committed;
   const reason = sentence("kafka/groups-denied", { groups: firstOf(committed.value.denied) });
   return { kind: "not-there", reason, evidence: committed.evidence };
 }
 
-/** Controllers accept `DescribeCluster` only from 3.7, with a finalized upgrade and the ALTER right. `DescribeQuorum` needs none of that. */
+/**
+ * Returns true if the server handled `DescribeQuorum` as a controller. That request always works, whereas
+ * `DescribeCluster` on a controller needs Kafka 3.7, a finalized upgrade and the ALTER permission.
+ */
 function answersAsController(quorum: Reading<Quorum>): boolean {
   return quorum.kind === "value" || quorum.reason.code === "kafka/not-leading";
 }
@@ -268,7 +305,10 @@ export function serverIn({ servers }: KafkaSnapshot, member: string): Server | n
   return servers.find((server) => server.member === member) ?? null;
 }
 
-/** Why not every broker has told this, so that nobody can say there is none of it. */
+/**
+ * Returns the reason why a broker lacks the given reading, or null if all brokers have it. An empty result is
+ * conclusive only if all brokers reported.
+ */
 export function whyUntold(
   servers: readonly Server[],
   readingOf: (server: Server) => Reading<unknown>,
@@ -280,24 +320,29 @@ export function whyUntold(
   return null;
 }
 
-/** The first broker in service: it hands on what is for the controllers. Always the same one, so that a plan comes out the same when it is approved. */
+/**
+ * Returns the broker that admin requests are sent to: the first active broker, which forwards them to the controller.
+ * The choice is deterministic so that a plan is identical when it is rebuilt for approval.
+ */
 export function speakerIn({ servers, layout }: KafkaSnapshot): Server | null {
-  // With ZooKeeper only the controller accepts these requests.
+  // In ZooKeeper mode, only the controller accepts these requests.
   if (layout?.from.site.settings.usesZooKeeper === true) return layout.from;
   return servers.find(({ standing }) => standing.kind === "broker" || standing.kind === "combined") ?? null;
 }
 
-/** The inventory's name of a server by its number, else the number. */
+/**
+ * Returns the inventory name of the server with this node ID, or the ID itself if the server is not in the inventory.
+ */
 export function nameOf({ servers }: KafkaSnapshot, id: number): string {
   return servers.find(({ nodeId }) => nodeId === id)?.member ?? String(id);
 }
 
-/** Brokers in service that are not in the inventory, so that nothing is read from them. */
+/** Lists the active brokers that are not in the inventory and are therefore not monitored. */
 export function unwatchedBrokers({ layout, servers }: KafkaSnapshot): Layout["brokers"] {
   return (layout?.brokers ?? []).filter(({ id }) => !servers.some(({ nodeId }) => nodeId === id));
 }
 
-/** Those and the controllers that are not in it, by name where the cluster tells one: `k4 (4)`, `104`. */
+/** Lists the brokers and controllers that are not in the inventory, with the host name if known: `k4 (4)`, `104`. */
 export function unwatchedIn(snapshot: KafkaSnapshot): readonly string[] {
   const brokers = unwatchedBrokers(snapshot);
   const known = new Set([...snapshot.servers.map(({ nodeId }) => nodeId), ...brokers.map(({ id }) => id)]);
@@ -309,14 +354,14 @@ export function controllersOf({ servers }: KafkaSnapshot): readonly Server[] {
   return servers.filter(({ site }) => site.settings.controllerPort !== 0);
 }
 
-/** Partitions whose leader is not the first of their replicas though that one is in sync. */
+/** Lists the partitions that are not led by their preferred replica although that replica is in sync. */
 export function notPreferred({ partitions }: KafkaSnapshot): readonly JudgedPartition[] {
   return partitions.filter(
     ({ leader, replicas: [first = -1], inSync }) => leader >= 0 && leader !== first && inSync.includes(first),
   );
 }
 
-/** What a broker has of all partitions; nothing where nobody tells of them. */
+/** Returns a broker's partition counts, which are all zero if the partitions are unknown. */
 export function heldBy({ held }: KafkaSnapshot, id: number): Held {
   return held.get(id) ?? holdsNothing;
 }

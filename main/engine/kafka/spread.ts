@@ -3,11 +3,11 @@ import { Board, mostApart, mostMoves, type Move, type Place, type Placed } from 
 
 export interface Spread {
   readonly moves: readonly Move[];
-  /** What no other broker can take; more moves than fit into one run are no such thing. */
+  /** The partitions that no other broker can take. Partitions deferred by the per-run move limit are not included. */
   readonly stuck: readonly Placed[];
 }
 
-/** Pure. Whether some broker has more replicas, or more to lead, than another one by more than is worth bothering about. */
+/** Returns true if the brokers' replica counts or preferred leader counts differ by more than the tolerance. */
 export function isUneven(partitions: readonly Pick<Placed, "replicas">[], places: readonly Place[]): boolean {
   const [held, led] = [new Map(places.map(({ id }) => [id, 0])), new Map(places.map(({ id }) => [id, 0]))];
   for (const { replicas } of partitions)
@@ -22,8 +22,9 @@ export function isUneven(partitions: readonly Pick<Placed, "replicas">[], places
 }
 
 /**
- * Pure. Leaves nothing on a broker, as before its maintenance: each replica goes to the broker with fewest of its topic, then with fewest of all.
- * Its place in the list of replicas stays, so that what the broker led is led by as many others as there are.
+ * Plans moving all replicas off a broker, for example before maintenance. Each replica goes to the broker with the
+ * fewest replicas of its topic, then the fewest overall. It keeps its position in the replica list, so that the drained
+ * broker's leaderships are spread over the other brokers.
  */
 export function emptied(partitions: readonly Placed[], places: readonly Place[], broker: number): Spread {
   const board = new Board(partitions, places);
@@ -45,8 +46,8 @@ export function emptied(partitions: readonly Placed[], places: readonly Place[],
 }
 
 /**
- * Pure. Racks first; then gives every broker as many replicas as the others, a new one too, and then as many to lead. Few moves: only from brokers with more than
- * most to those with fewer, and of the topic that is spread worst.
+ * Plans a rebalance: fixes rack placement first, then balances replica counts (including new brokers), then leaders. To
+ * keep moves few, replicas move only from heavier to lighter brokers, from the most unevenly spread topic.
  */
 export function evened(partitions: readonly Placed[], places: readonly Place[], mayShareRacks = true): Spread {
   const board = new Board(partitions, places);
@@ -56,7 +57,10 @@ export function evened(partitions: readonly Placed[], places: readonly Place[], 
   return { moves: board.moves(), stuck: [] };
 }
 
-/** Pure. Puts a broker last wherever it leads or is to; of the other replicas in sync the one that has fewest to lead comes first. */
+/**
+ * Plans moving a broker to the end of the replica list of every partition that it leads or is the preferred leader of.
+ * The other in-sync replica with the fewest leaderships goes first.
+ */
 export function demoted(partitions: readonly Partition[], broker: number): readonly Move[] {
   const led = new Map<number, number>();
   const ledBy = (id: number): number => led.get(id) ?? 0;
@@ -72,10 +76,10 @@ export function demoted(partitions: readonly Partition[], broker: number): reado
   });
 }
 
-/** Sizes change from one look to the next, and the same plan is to come of both: to a power of two they seldom do. */
+/** Rounds a size to a power of two, so that small changes between polls rarely change the plan. */
 const rough = (bytes: number): number => (bytes < 1 ? 0 : 2 ** Math.round(Math.log2(bytes)));
 
-/** Pure. Takes data off a broker that holds more than its share, by few and large partitions, and gives them to brokers that hold less. */
+/** Plans moving a few large partitions from a broker with more than its share of data to brokers that hold less. */
 export function relieved(partitions: readonly Placed[], places: readonly Place[], broker: number): Spread {
   const board = new Board(partitions, places);
   const data = new Map(places.map(({ id }) => [id, 0]));
@@ -89,7 +93,7 @@ export function relieved(partitions: readonly Placed[], places: readonly Place[]
   for (const placed of largest) {
     const bytes = rough(placed.bytes);
     if (bytes === 0 || bytes > left || board.movedCount() >= mostMoves) continue;
-    // It must not come to hold as much as this one did.
+    // The destination must end up with less data than the source broker currently holds.
     const isLighter = ({ id }: Place): boolean => dataOn(id) + placed.bytes < dataOn(broker);
     const [taker] = places
       .filter((place) => place.id !== broker && isLighter(place) && board.mayTake(placed, broker, place.id))

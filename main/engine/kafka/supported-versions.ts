@@ -1,7 +1,7 @@
 import type { VersionSupport } from "../shared/versions";
 import type { KafkaSnapshot } from "./snapshot";
 
-/** 2.4 introduced the requests that list reassignments and elect leaders. */
+/** Kafka 2.4 is the minimum, because it introduced the requests for listing reassignments and electing leaders. */
 export const kafkaVersions: VersionSupport<KafkaSnapshot> = {
   products: { Kafka: { reads: ["2.4", "4.4"], recovers: ["2.4", "4.4"] } },
   reported: ({ servers }) =>
@@ -10,7 +10,8 @@ export const kafkaVersions: VersionSupport<KafkaSnapshot> = {
         ? [{ member, product: "Kafka", version: versions.value.release, evidence: versions.evidence.id }]
         : [],
     ),
-  // Each request is negotiated and refused before it is sent if the server lacks it, so an unknown version blocks nothing.
+  // An unknown version blocks no action, because each request version is negotiated and an unsupported request is
+  // rejected before it is sent.
   isVersionIndependent: (action, target, { servers, gone }) =>
     servers.every(({ versions }) => versions.kind !== "value") ||
     (["kafka/restart-server", "kafka/end-hung-server"].includes(action) &&

@@ -10,7 +10,9 @@ interface Teller {
 const isSame = (one: Throttle, other: Throttle): boolean =>
   one.resourceType === other.resourceType && one.resourceName === other.resourceName && one.name === other.name;
 
-/** What every broker in service tells, or why one of them does not. */
+/**
+ * Returns the throttles that each active broker reports, or the reason why one broker's throttles could not be read.
+ */
 function tellersIn({ layout, servers }: KafkaSnapshot): readonly Teller[] | Sentence {
   if (layout === null) return sentence("kafka/partitions-untold");
   const tellers: Teller[] = [];
@@ -25,7 +27,7 @@ function tellersIn({ layout, servers }: KafkaSnapshot): readonly Teller[] | Sent
   return tellers;
 }
 
-/** Every setting that slows copies down, in an order of its own, or why that is not known. */
+/** Returns all replication throttle settings in a stable order, or the reason why they are unknown. */
 export function throttlesIn(snapshot: KafkaSnapshot): readonly Throttle[] | Sentence {
   const tellers = tellersIn(snapshot);
   if ("code" in tellers) return tellers;
@@ -34,7 +36,10 @@ export function throttlesIn(snapshot: KafkaSnapshot): readonly Throttle[] | Sent
   return [...all].sort(([one], [other]) => one.localeCompare(other)).map(([, throttle]) => throttle);
 }
 
-/** Why these are not in force everywhere: each broker has to know those of topics and of all brokers, and its own. */
+/**
+ * Returns null if the throttles are in effect everywhere, otherwise the reason. Each broker must report the topic
+ * throttles, the cluster-wide defaults and its own settings.
+ */
 export function whyNotSet(snapshot: KafkaSnapshot, wanted: readonly Throttle[]): Sentence | null {
   const tellers = tellersIn(snapshot);
   if ("code" in tellers) return tellers;
@@ -48,7 +53,7 @@ export function whyNotSet(snapshot: KafkaSnapshot, wanted: readonly Throttle[]):
     : sentence("kafka/throttle-unknown-to", { member: nameOf(snapshot, without.nodeId) });
 }
 
-/** Why these are not gone everywhere. */
+/** Returns null if no broker reports the given throttles, otherwise the reason. */
 export function whyNotGone(snapshot: KafkaSnapshot, unwanted: readonly Throttle[] | "any"): Sentence | null {
   const tellers = tellersIn(snapshot);
   if ("code" in tellers) return tellers;
@@ -60,11 +65,14 @@ export function whyNotGone(snapshot: KafkaSnapshot, unwanted: readonly Throttle[
 
 export interface LeftBehind {
   readonly topics: readonly string[];
-  /** The lowest that a broker has. */
+  /** The lowest throttle rate set on any broker. */
   readonly bytesPerSecond: number;
 }
 
-/** Nothing moves any more, now and at the look before, and yet copies are slow; only a rate and a list of replicas together do that. */
+/**
+ * Returns the throttle that is still active although neither this poll nor the previous one showed a reassignment. A
+ * throttle is active only if both a rate and a replica list are set.
+ */
 export function leftBehind(snapshot: KafkaSnapshot): LeftBehind | null {
   const from = snapshot.layout?.from;
   if (from?.moving.kind !== "value" || from.moving.value.size > 0 || from.wasMoving) return null;
@@ -76,7 +84,10 @@ export function leftBehind(snapshot: KafkaSnapshot): LeftBehind | null {
   return rates.length === 0 || topics.length === 0 ? null : { topics, bytesPerSecond: Math.min(...rates) };
 }
 
-/** What is set for one broker alone is taken by nobody but that one; all the rest by any. */
+/**
+ * Groups the throttles by the broker that must receive the change. A per-broker setting can be changed only on that
+ * broker; any broker accepts the rest.
+ */
 export function byBroker(
   { servers }: KafkaSnapshot,
   throttles: readonly Throttle[],

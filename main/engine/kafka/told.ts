@@ -2,11 +2,11 @@ import { nameOfPartition, type Partition } from "./answers";
 
 const mostNamed = 5;
 
-/** A few by name. */
+/** Joins the first few names and appends an ellipsis if there are more. */
 export const firstOf = (names: readonly string[]): string =>
   `${names.slice(0, mostNamed).join(", ")}${names.length > mostNamed ? ", …" : ""}`;
 
-/** How many, and a few by name. */
+/** Returns the number of partitions and the names of the first few. */
 export function toldOf(found: readonly Pick<Partition, "topic" | "index">[]): {
   readonly count: number;
   readonly partitions: string;

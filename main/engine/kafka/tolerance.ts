@@ -5,7 +5,10 @@ import { kafkaVoting, quorumEvidence } from "./quorum";
 import type { Racks } from "./racks";
 import { usesZooKeeper, type KafkaSnapshot } from "./snapshot";
 
-/** What may still fail before the controllers have no majority, and before some partition takes no writes that wait for all replicas. */
+/**
+ * Computes how many more servers can fail before the controllers lose their majority, and before a partition rejects
+ * `acks=all` writes.
+ */
 export function kafkaTolerance(snapshot: KafkaSnapshot): readonly Tolerance[] {
   const { layout, partitions, racks } = snapshot;
   const isWhole = partitions.every(({ least }) => least !== null);
@@ -29,7 +32,7 @@ export function kafkaTolerance(snapshot: KafkaSnapshot): readonly Tolerance[] {
   ];
 }
 
-/** Beside the others, which count servers. */
+/** Builds the rack tolerance, which is shown separately from the other entries because they count servers. */
 function rackTolerance({ count, tolerates }: Racks, evidence: Tolerance["evidence"]): Tolerance {
   const [needs, has] = tolerates === null ? [0, null] : [count - tolerates, count];
   return {

@@ -1,15 +1,18 @@
 import { answered, deleted, nameOfPartition, notLeader, refuse } from "./answers";
 
-/** A transaction as the leader of one partition knows it, which is not told how it ends until somebody writes that there. */
+/**
+ * An open transaction as seen by one partition's leader. The leader does not learn the outcome until a commit or abort
+ * marker is written to the partition.
+ */
 export interface OpenWrite {
   readonly topic: string;
   readonly index: number;
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** Of the coordinator that wrote the last end; -1 where none did yet. */
+  /** The epoch of the coordinator that wrote the last transaction marker, or -1 if none has been written. */
   readonly coordinatorEpoch: number;
   readonly startOffset: number;
-  /** By the clock of the producer. */
+  /** The time of the last write, by the producer's clock. */
   readonly lastWrittenAt: number;
 }
 
@@ -19,7 +22,7 @@ export function parseOpenWrites(text: string): readonly OpenWrite[] {
     .objects("topics")
     .flatMap((topic) =>
       topic.objects("partitions").flatMap((partition) => {
-        // Where it has another leader by now, that one tells of it.
+        // Skip a partition that was deleted or has a new leader. The new leader reports it instead.
         if ([notLeader, deleted].includes(partition.number("errorCode"))) return [];
         refuse(partition);
         return partition
@@ -38,15 +41,15 @@ export function parseOpenWrites(text: string): readonly OpenWrite[] {
     );
 }
 
-/** A transaction as its coordinator knows it. */
+/** A transaction as reported by its coordinator. */
 export interface Transaction {
   readonly name: string;
   readonly producerId: number;
-  /** By `topic-index`. */
+  /** The partitions in the transaction, as `topic-index`. */
   readonly partitions: ReadonlySet<string>;
 }
 
-/** `TRANSACTIONAL_ID_NOT_FOUND`: it ended between two questions, and was forgotten. */
+/** `TRANSACTIONAL_ID_NOT_FOUND`: the transaction ended and expired between the list and describe requests. */
 const forgotten = 105;
 
 /** `DescribeTransactions`: `{"transactionStates":[{"errorCode":0,"transactionalId":"billing-1","producerId":7,"topics":[{"topic":"payments","partitions":[1]}]}]}` */
@@ -71,8 +74,9 @@ export function parseTransactions(text: string): readonly Transaction[] {
 }
 
 /**
- * `ListTransactions` of those that have ended: `{"errorCode":0,"transactionStates":[{"transactionalId":"billing-1","producerId":7}]}`. A coordinator
- * remembers a producer for days after that. Gives its name by its number.
+ * Parses a `ListTransactions` response for finished transactions into a map from producer ID to transactional ID. A
+ * coordinator remembers a producer for days after its last transaction. Sample:
+ * `{"errorCode":0,"transactionStates":[{"transactionalId":"billing-1","producerId":7}]}`
  */
 export function parseIdleProducers(text: string): ReadonlyMap<number, string> {
   const told = answered("the producers without an open transaction", text).objects("transactionStates");

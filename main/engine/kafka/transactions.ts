@@ -8,26 +8,37 @@ import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
 import type { OpenWrite } from "./transaction-answers";
 
-/** A transaction that has not ended in one partition. Until it has, nothing from its first message on is given to those who read committed messages. */
+/**
+ * A transaction that is still open in one partition. Until it ends, `read_committed` consumers receive nothing from its
+ * first offset onwards.
+ */
 export interface OpenTransaction extends OpenWrite {
   readonly partition: string;
   readonly leader: string;
-  /** By the clocks of this desktop and of the producer, so nothing is decided by it. */
+  /**
+   * The time since the last write. It compares this computer's clock with the producer's, so it is used only for
+   * display.
+   */
   readonly idleMs: number;
-  /** It was open at the look before. */
+  /** True if the transaction was also open at the previous poll. */
   readonly isLasting: boolean;
-  /** From its first message on; null where the partition's end is not known. */
+  /**
+   * The number of messages from the transaction's first offset to the end of the partition, or null if the end offset
+   * is unknown.
+   */
   readonly heldBack: number | null;
-  /** Consumer groups that have read up to it and no further. */
+  /** The consumer groups whose committed offset is exactly the transaction's first offset. */
   readonly groups: readonly string[];
   readonly standing: Standing;
   readonly evidence: EvidenceId;
 }
 
 type Standing =
-  /** Its coordinator knows it, and ends it when its producer says so, or after its time. */
+  /** The coordinator tracks the transaction and will end it on the producer's request or after its timeout. */
   | { readonly kind: "open"; readonly name: string }
-  /** Its coordinator knows the producer, and nothing of a transaction there: nobody will ever end it. */
+  /**
+   * The coordinator knows the producer but has no transaction for this partition, so the transaction will never end.
+   */
   | { readonly kind: "hanging"; readonly name: string }
   | { readonly kind: "unsettled"; readonly reason: Sentence };
 
@@ -36,7 +47,11 @@ type Look = readonly Pick<Readings, "site" | "readings">[];
 
 const coordinators = "__transaction_state";
 
-/** Pure. `inService`: the brokers that may coordinate, and `members` those of them that are in the inventory; null and all where that is not known. */
+/**
+ * Lists the open transactions. `inService` holds the active brokers, which can be coordinators, and `members` holds
+ * those of them in the inventory. If the active brokers are unknown, `inService` is null and `members` holds all
+ * servers.
+ */
 export function openTransactionsIn(
   members: readonly Readings[],
   inService: ReadonlySet<number> | null,
@@ -79,7 +94,10 @@ export function openTransactionsIn(
     .sort((one, other) => one.partition.localeCompare(other.partition) || one.startOffset - other.startOffset);
 }
 
-/** Another one of the same producer begins at another offset. */
+/**
+ * Returns true if the reading contains this transaction. The start offset distinguishes it from other transactions of
+ * the same producer.
+ */
 function isAmong(openWrites: Reading<readonly OpenWrite[]>, write: OpenWrite): boolean {
   return (
     openWrites.kind === "value" &&
@@ -92,7 +110,7 @@ function isAmong(openWrites: Reading<readonly OpenWrite[]>, write: OpenWrite): b
   );
 }
 
-/** As its coordinator knows it, which will end it. */
+/** Returns the transactional ID if a coordinator tracks this transaction as open, otherwise null. */
 function nameWhereOpen(look: Look, write: OpenWrite): string | null {
   const partition = nameOfPartition(write);
   const [known] = look.flatMap(({ readings: { transactions } }) =>
@@ -104,12 +122,14 @@ function nameWhereOpen(look: Look, write: OpenWrite): string | null {
 }
 
 /**
- * Partition and coordinator are asked at the same moment, and a transaction may begin or end between the two answers. It hangs where the same one is
- * open at two looks, and at both a coordinator shows its producer without it.
+ * Classifies a transaction that no coordinator lists as open. It may have started or ended between the partition's and
+ * the coordinator's responses, so it counts as hanging only if, in two consecutive polls, it is open and a coordinator
+ * lists its producer without it.
  */
 function whereNotOpen(now: Look, before: Look, write: OpenWrite): Standing {
   const name = nameWhereIdle(now, write);
-  // What this login may not describe a coordinator leaves out without a word.
+  // A missing producer proves nothing, because a coordinator silently omits transactions that this login may not
+  // describe.
   const { producerId } = write;
   if (name === null)
     return { kind: "unsettled", reason: sentence("kafka/producer-untold", { producerId: String(producerId) }) };
@@ -117,21 +137,28 @@ function whereNotOpen(now: Look, before: Look, write: OpenWrite): Standing {
   return wasIdle ? { kind: "hanging", name } : { kind: "unsettled", reason: sentence("kafka/needs-two-readings") };
 }
 
-/** The name of the producer where a coordinator shows it without an open transaction, or with one that is not in this partition. */
+/**
+ * Returns the producer's transactional ID if a coordinator lists it with no open transaction, or with one that does not
+ * include this partition.
+ */
 function nameWhereIdle(look: Look, { producerId, topic }: OpenWrite): string | null {
   for (const { readings } of look) {
     const { transactions, idleProducers, layout } = readings;
     const idle = idleProducers.kind === "value" ? idleProducers.value.get(producerId) : undefined;
     if (idle !== undefined) return idle;
     const other = transactions.kind === "value" && transactions.value.find((one) => one.producerId === producerId);
-    // Partitions of topics that this login may not describe are left out of it too.
+    // Require that this login can see the topic, because the coordinator also omits partitions of topics that the login
+    // may not describe.
     const maySee = layout.kind === "value" && layout.value.partitions.some((one) => one.topic === topic);
     if (other && maySee) return other.name;
   }
   return null;
 }
 
-/** Why a transaction that no coordinator told of may be known to one all the same. */
+/**
+ * Returns the reason why a coordinator might track a transaction without Evenkeel seeing it, or null if all
+ * coordinators were read.
+ */
 function whyUnsettled(
   members: readonly Readings[],
   inService: ReadonlySet<number> | null,
@@ -160,12 +187,12 @@ function groupsAt(members: readonly Readings[], partition: string, offset: numbe
     .sort();
 }
 
-/** One that nobody will ever end. */
+/** A transaction that its coordinator will never end. */
 export interface HangingTransaction extends OpenTransaction {
   readonly name: string;
 }
 
-/** By partition. */
+/** Groups the hanging transactions by partition. */
 export function hangingByPartition(
   transactions: readonly OpenTransaction[],
 ): ReadonlyMap<string, readonly [HangingTransaction, ...HangingTransaction[]]> {
@@ -180,7 +207,10 @@ export function hangingByPartition(
   return hanging;
 }
 
-/** Of each partition where none is known to hang, one that stays open and that no coordinator owns to; with why that is all that can be told. */
+/**
+ * For each partition without a confirmed hanging transaction, returns one long-running transaction that no coordinator
+ * reports, with the reason why its state is unknown.
+ */
 export function mayHang(transactions: readonly OpenTransaction[]): readonly (readonly [OpenTransaction, Sentence])[] {
   const hanging = hangingByPartition(transactions);
   const doubts = new Map<string, readonly [OpenTransaction, Sentence]>();

@@ -2,13 +2,13 @@ import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
 import { ofEachProcess, type WantedProcess } from "../shared/process-liveness";
 
-/** What a server takes of its host, by the kernel's count: Kafka itself tells such things by JMX alone. */
+/** A server's resource usage, read from /proc because Kafka exposes these values only through JMX. */
 export interface Usage {
   readonly pid: number;
-  /** Each segment and each connection is one. */
+  /** The number of open file descriptors. Each log segment and each connection uses one. */
   readonly openFiles: number;
   readonly maxFiles: number;
-  /** Since its start, what the page cache did not have; null where the kernel does not count. */
+  /** The bytes read from disk (page cache misses) since the process started. Null if the kernel does not report it. */
   readonly diskReadBytes: number | null;
 }
 
@@ -21,13 +21,13 @@ export function usageProbe(process: WantedProcess): Probe<Usage> {
   return {
     ask: { kind: "read", script: `${ofEachProcess(process, usageScript)}\n:` },
     parse: parseUsage,
-    // A large broker has a hundred thousand files to count.
+    // Poll infrequently, because a large broker has about 100,000 file descriptors to count.
     everyMs: 60_000,
     asked: "in-cycles",
   };
 }
 
-/** `usage 214 187 524288 4096` */
+/** Parses a line of PID, open files, file limit and bytes read, such as `usage 214 187 524288 4096`. */
 function parseUsage(text: string): Usage {
   if (text.trim() === "") throw new NotThere(sentence("kafka/usage-closed"));
   const [, pid, openFiles, maxFiles, read] = /^usage (\d+) (\d+) (\d+) (\d+|-)$/.exec(text.trim()) ?? [];
@@ -36,7 +36,10 @@ function parseUsage(text: string): Usage {
   return { pid: Number(pid), openFiles: Number(openFiles), maxFiles: Number(maxFiles), diskReadBytes };
 }
 
-/** Pure. How fast something grew between two readings; null where there are not two, or `grown` cannot compare them. */
+/**
+ * Returns the rate of increase per second between two readings. Returns null if a reading is missing or `grown` cannot
+ * compare them.
+ */
 export function perSecond<T>(
   before: Reading<T> | undefined,
   now: Reading<T>,

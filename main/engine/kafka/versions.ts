@@ -3,14 +3,17 @@ import type { JsonObject } from "../../probe/parse/json";
 import { NotThere } from "../../probe/probe";
 import { answered } from "./answers";
 
-/** No request tells a server's release; the newest `metadata.version` that it supports does, to the minor version. */
+/**
+ * A server's version. No Kafka request returns the release, so the minor version is inferred from the newest
+ * `metadata.version` that the server supports.
+ */
 export interface Versions {
   readonly release: string;
-  /** The release that the cluster's metadata are written for; null while the server has not heard of it. */
+  /** The release of the cluster's finalized `metadata.version`, or null if the server does not know it yet. */
   readonly finalized: string | null;
 }
 
-/** The last level of each release, from Kafka's `MetadataVersion`. */
+/** The highest `metadata.version` level of each release, from Kafka's `MetadataVersion` class. */
 const lastLevels = {
   "3.3": 7,
   "3.4": 8,
@@ -26,7 +29,10 @@ const lastLevels = {
   "4.4": 33,
 };
 
-/** Brokers with ZooKeeper have no `metadata.version`. Each release is recognized by a request version that it introduced: [API key, version]. */
+/**
+ * Identifies each release by a request version that it introduced, as [release, API key, version]. Used for
+ * ZooKeeper-mode brokers, which have no `metadata.version`.
+ */
 const firstRequests = [
   ["3.9", 1, 17],
   ["3.8", 66, 1],

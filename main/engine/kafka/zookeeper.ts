@@ -10,7 +10,7 @@ import {
 import type { Served } from "./answers";
 import type { KafkaSite } from "./settings";
 
-/** One server of `zookeeper.connect`, as one broker's host sees it. */
+/** One ZooKeeper server from `zookeeper.connect`, as seen from one broker's host. */
 export interface ZooKeeperView {
   readonly name: string;
   readonly state: ZooKeeperState;
@@ -19,7 +19,7 @@ export interface ZooKeeperView {
   readonly controller: Reading<unknown> | undefined;
 }
 
-/** `z1:2181,z2/kafka`: every path lies below the one that follows the servers. */
+/** Parses a connection string such as `z1:2181,z2/kafka` into its servers and its chroot path. */
 function parseConnectString({ settings }: KafkaSite) {
   const [, list = "", root = ""] = /^([^/]*)(.*?)\/?$/.exec(settings.usesZooKeeper ? settings.zooKeepers : "") ?? [];
   const names = list
@@ -46,7 +46,7 @@ export function createZooKeeperProbes(site: KafkaSite): Probes {
           ask: { kind: "znode", service: "ZooKeeper", target: { kind: "tcp", ...address }, path: `${root}/controller` },
           parse: parseController,
           deadlineMs: zooKeeperDeadlineMs,
-          // Each read opens a session, which is a write in ZooKeeper.
+          // Poll at most every five seconds, because each read opens a session, which is a write in ZooKeeper.
           everyMs: 5_000,
           isNeeded: claimsController,
         },
@@ -55,7 +55,10 @@ export function createZooKeeperProbes(site: KafkaSite): Probes {
   );
 }
 
-/** `{"error":0,"data":"7b22…"}`, where the data are `{"version":2,"brokerid":1,"timestamp":"…"}`. */
+/**
+ * Parses the broker ID from a response such as `{"error":0,"data":"7b22…"}`, where `data` is the hex encoding of
+ * `{"version":2,"brokerid":1,"timestamp":"…"}`.
+ */
 function parseController(text: string): number {
   const what = "the controller in ZooKeeper";
   const answer = parseJsonObject(what, text);
@@ -71,7 +74,10 @@ export function listZooKeeperViews(site: KafkaSite, readings: Readings<Probes>):
   });
 }
 
-/** `lost`: the ensemble is proven to have no quorum. `unreached`: no broker's host can connect to a serving server. Null otherwise. */
+/**
+ * Returns `lost` if the ZooKeeper ensemble is confirmed to have no quorum, `unreached` if no broker's host can connect
+ * to a serving ZooKeeper server, and null otherwise.
+ */
 export function findZooKeeperOutage(views: readonly ZooKeeperView[]): "lost" | "unreached" | null {
   const known = views.filter(({ state }) => state !== "unknown");
   if (known.length === 0 || known.some(({ state }) => state === "serving")) return null;

@@ -19,7 +19,7 @@ const trackedDegradedRatio = 0.95;
 
 const node = (host: Host): Subject => ({ kind: "node", node: host.node });
 
-/** Why a part of a host could not be read, or null when all of it was. */
+/** Returns the reason for the first failed reading of a host, or null if all readings succeeded. */
 function unread(host: Host): Sentence | null {
   if (host.pulse.kind !== "value") return host.pulse.reason;
   if (host.facts.kind !== "value") return host.facts.reason;
@@ -27,19 +27,19 @@ function unread(host: Host): Sentence | null {
   return host.kills.kind === "value" ? null : host.kills.reason;
 }
 
-/** A rule over each host by itself. */
+/** Applies a detection function to each host independently. */
 function each<D extends DoubtfulDetection>(
   see: (host: Host) => readonly D[],
 ): (snapshot: HostsSnapshot) => readonly D[] {
   return ({ hosts }) => hosts.flatMap(see);
 }
 
-/** Kernels and boot loaders lie there, and nothing of any engine's: a full one stops an upgrade and no service. */
+/** Boot partitions hold only kernels and boot loaders. A full one blocks upgrades but does not stop any service. */
 export function isForBooting(mountedOn: string): boolean {
   return /^\/(?:boot|efi)(?:\/|$)/.test(mountedOn);
 }
 
-/** A rule over each file system that keeps data, by how much of something is used up. */
+/** Creates a rule that checks the usage ratio (space or inodes) of every data file system. */
 function fuller(code: FindingCode, usedRatio: (system: FileSystem) => number): HealthRule<HostsSnapshot> {
   return {
     code,
@@ -59,7 +59,9 @@ function fuller(code: FindingCode, usedRatio: (system: FileSystem) => number): H
   };
 }
 
-/** A rule over what each host's kernel tells: one finding for each set of facts. */
+/**
+ * Creates a rule on each host's kernel state. Each set of message parameters that `see` returns becomes one finding.
+ */
 function ofKernel(
   code: FindingCode,
   level: "watch" | "degraded" | "critical",
@@ -167,7 +169,7 @@ export const linuxHealth: readonly HealthRule<HostsSnapshot>[] = [
       return [{ subject: node(host), facts, evidence: [host.pulse.evidence.id] }];
     }),
   },
-  // Space kept for root counts as gone: the engines do not run as root.
+  // Space reserved for root counts as unavailable, because the engines do not run as root.
   fuller("linux/DiskFull", ({ usedBytes, availableBytes }) => usedBytes / Math.max(1, usedBytes + availableBytes)),
   fuller("linux/InodesFew", ({ inodesUsedRatio }) => inodesUsedRatio ?? 0),
   ofKernel("linux/FileSystemReadOnly", "critical", ({ readOnly }) => readOnly.map((mountedOn) => ({ mountedOn }))),
@@ -201,7 +203,7 @@ export const linuxHealth: readonly HealthRule<HostsSnapshot>[] = [
         const clock = clockOffsetMs(host.facts);
         if (clock === null) return [];
         const offsetMs = clock.offsetMs - (sharedMs ?? 0);
-        // Only what is beyond the uncertainty of the measurement is held against it.
+        // Only the part of the offset that exceeds the measurement uncertainty is compared with the thresholds.
         const certainMs = Math.abs(offsetMs) - clock.uncertainMs;
         if (certainMs < clockPlayMs) return [];
         const facts = { node: host.node, offsetMs, uncertainMs: clock.uncertainMs, than };

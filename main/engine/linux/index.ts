@@ -9,7 +9,7 @@ import zhCN from "./messages.zh-CN.json";
 import { linuxProbes, type FileSystem } from "./probes";
 import { clockOffsetMs, snapshotHosts, type Host } from "./snapshot";
 
-/** The hosts themselves, read for every cluster beside its engine. */
+/** Monitors the Linux hosts of every cluster, in addition to the cluster's own engine. */
 export const linux = defineEngine({
   id: "linux",
   settings: {},
@@ -72,7 +72,7 @@ function figuresOf(host: Host): readonly NamedFigure[] {
       figure: figureOf(host.facts, "duration", () => {
         if (clock === null) return sentence("linux/no-clock");
         const { offsetMs, uncertainMs } = clock;
-        // What is smaller than the measurement can tell is no difference.
+        // An offset within the measurement uncertainty is treated as no offset.
         return Math.abs(offsetMs) > uncertainMs ? offsetMs : nothing(sentence("linux/clock-agrees", { uncertainMs }));
       }),
     },
@@ -86,7 +86,10 @@ function stalledFigure({ kernel }: Host, part: "io" | "memory"): Figure {
   return figureOf(kernel, "ratio", ({ stalled }) => stalled[part] ?? sentence("linux/no-pressure"));
 }
 
-/** Of those that grow with the data: a full `/boot` stays as it is, and would hide them from the forecast, which follows this figure. */
+/**
+ * Returns the highest usage among the data file systems. Boot partitions are excluded, because a full but static
+ * `/boot` would hide growing disks from the capacity forecast, which uses this metric.
+ */
 function fullest(systems: readonly FileSystem[]): number | Sentence {
   const kept = systems.filter(({ mountedOn }) => !isForBooting(mountedOn));
   if (kept.length === 0) return sentence("linux/no-file-systems");

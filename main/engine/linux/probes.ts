@@ -3,10 +3,10 @@ import { countOf, decimalOf, linesOfWords } from "../../probe/parse/key-values";
 import { NotThere, ParseError, type Probe } from "../../probe/probe";
 
 /**
- * The pulse of a host: shell builtins only, so that it starts no process. Each line is led by a word that names its source.
- * All is gathered first and printed at once: each print of its own would be a packet of its own to decrypt here.
- * A shell reads a byte a call, so of each file only its first lines are read, and the processors are counted by the shortest file
- * that tells them; where /sys is not mounted, by all of /proc/stat that speaks of processors.
+ * Collects basic host metrics using only shell builtins, so it starts no process. Each output line begins with the name
+ * of its source. The output is printed in one call, because each print would be a separate packet to decrypt. The shell
+ * reads one byte per system call, so the script reads only the first lines of each file and counts CPUs from the
+ * shortest file that lists them. If /sys is not mounted, it uses the CPU lines of /proc/stat.
  */
 const pulseScript = `
 [ -r /proc/stat ] || { echo absent; return 0 2>/dev/null; }
@@ -23,7 +23,7 @@ printf %s "$all"
 `.trim();
 
 export interface Pulse {
-  /** Jiffies since boot: all, and those spent idle or waiting for disks. */
+  /** CPU time since boot, in jiffies. `cpuIdle` is the part spent idle or waiting for I/O. */
   readonly cpuTotal: number;
   readonly cpuIdle: number;
   readonly cpuCount: number;
@@ -36,23 +36,24 @@ export interface Pulse {
 }
 
 /**
+ * Parses output such as:
  * ```
  * online 0-1
- * stat cpu  4705 0 2255 312654 198 0 16 0 0 0
+ * stat cpu 4705 0 2255 312654 198 0 16 0 0 0
  * loadavg 0.23 0.17 0.10 1/189 42
  * uptime 2460.55 4839.32
  * boot 5f3c0a3e-7c0b-4f0e-9a59-6f2c6c1c2b58
- * mem MemTotal:       24625480 kB
- * mem MemAvailable:   23046676 kB
+ * mem MemTotal: 24625480 kB
+ * mem MemAvailable: 23046676 kB
  * ```
- * Where `online` is missing, `stat cpu0 2359 0 1120 …` and its like stand after the first `stat`.
+ * If the `online` line is missing, per-CPU lines such as `stat cpu0 2359 0 1120 …` follow the first `stat` line.
  */
 export function parsePulse(text: string): Pulse {
   const lines = linesOfWords(text);
   if (lines[0]?.[0] === "absent") throw new NotThere(sentence("linux/not-linux"));
   const need = needed(lines, text);
   const kibibytes = (key: string): number => countOf(key, need("mem", key)[0]) * 1024;
-  // user nice system idle iowait irq softirq steal; guest time is counted in user already.
+  // The columns are user, nice, system, idle, iowait, irq, softirq and steal. Guest time is already included in user.
   const jiffies = need("stat", "cpu")
     .slice(0, 8)
     .map((word) => countOf("cpu time", word));
@@ -72,7 +73,10 @@ export function parsePulse(text: string): Pulse {
   };
 }
 
-/** What stands after a source and a key; throws ParseError where it was not told. */
+/**
+ * Returns a function that looks up the words following a source name and key. That function throws ParseError if the
+ * line is missing.
+ */
 function needed(lines: readonly (readonly string[])[], text: string) {
   return (source: string, key?: string): readonly string[] => {
     const words = lines.find((one) => one[0] === source && (key === undefined || one[1] === key));
@@ -81,7 +85,7 @@ function needed(lines: readonly (readonly string[])[], text: string) {
   };
 }
 
-/** `0-3,6` are five. */
+/** Counts the CPUs in a range list. For example, `0-3,6` gives 5. */
 function countOfRanges(list: string): number {
   return list.split(",").reduce((sum, range) => {
     const [, from, to = from] = /^(\d+)(?:-(\d+))?$/.exec(range) ?? [];
@@ -90,7 +94,10 @@ function countOfRanges(list: string): number {
   }, 0);
 }
 
-/** The count stands two thousand bytes deep in its file, and a shell reads a byte a call: that is why it is read less often than the pulse. */
+/**
+ * Reads the OOM kill counter. It is about 2,000 bytes into /proc/vmstat and the shell reads one byte per system call,
+ * so this script runs less often than the basic host metrics.
+ */
 const killsScript = `
 [ -r /proc/stat ] || { echo absent; return 0 2>/dev/null; }
 read -r line </proc/sys/kernel/random/boot_id; echo "boot $line"
@@ -100,7 +107,9 @@ const killsEveryMs = 30_000;
 
 export interface Kills {
   readonly bootId: string;
-  /** Processes killed for want of memory since boot; null on kernels before 4.13, which do not count them. */
+  /**
+   * Number of processes killed by the OOM killer since boot. Null on kernels before 4.13, which have no such counter.
+   */
   readonly oomKills: number | null;
 }
 
@@ -121,8 +130,8 @@ export function parseKills(text: string): Kills {
 }
 
 /**
- * No shell builtin tells the time or the free space of a file system, nor reads more than the first digit of a number under /proc/sys, so
- * this starts processes; it is asked once a minute.
+ * Reads the clock, disk usage and conntrack counters. Shell builtins cannot get the time or free space, and read only
+ * the first digit of a number under /proc/sys. This script therefore starts processes and runs only once a minute.
  */
 const slowScript = `date +%s%N; df -PkT 2>/dev/null; echo inodes; df -Pi 2>/dev/null
 cd /proc/sys/net/netfilter 2>/dev/null && echo tracked $(cat nf_conntrack_count nf_conntrack_max) || :`;
@@ -134,19 +143,19 @@ export interface FileSystem {
   readonly sizeBytes: number;
   readonly usedBytes: number;
   readonly availableBytes: number;
-  /** Null where the file system has no fixed number of inodes. */
+  /** Null if the file system has no fixed number of inodes. */
   readonly inodesUsedRatio: number | null;
 }
 
 export interface HostFacts {
-  /** The node's clock when it answered, milliseconds since the Unix epoch. */
+  /** The host's clock at the time of the response, in milliseconds since the Unix epoch. */
   readonly nodeClockMs: number;
   readonly fileSystems: readonly FileSystem[];
-  /** Connections that the firewall keeps track of, and how many it can; null where it tracks none. */
+  /** The current and maximum number of conntrack entries. Null if connection tracking is not enabled. */
   readonly tracked: { readonly count: number; readonly most: number } | null;
 }
 
-/** File systems that hold no data of anybody's, and images that nobody can write to, which are always full. */
+/** File system types that hold no persistent data, and read-only images, which always appear full. */
 const passing = new Set([
   "iso9660",
   "udf",
@@ -212,8 +221,9 @@ function ratioOf(used: string | undefined, total: string | undefined): number | 
 }
 
 /**
- * What the kernel tells of disks, waiting and limits. Builtins only; files that a kernel lacks are left out. Lines are gathered and printed at
- * once, by `printf`, because the `echo` of some shells reads the `\\040` of a mount point as a space.
+ * Reads mounts, pressure stall information and software RAID state using only shell builtins. Files that the kernel
+ * does not provide are skipped. The output is printed once with `printf`, because `echo` in some shells turns the
+ * `\\040` in a mount point into a space.
  */
 const kernelScript = `
 [ -r /proc/self/mountinfo ] || { echo absent; return 0 2>/dev/null; }
@@ -230,17 +240,21 @@ printf %s "$all"
 `.trim();
 
 export interface KernelState {
-  /** Where file systems are mounted that take no writes although /etc/fstab wants them to. */
+  /** Mount points that are read-only although /etc/fstab configures them as writable. */
   readonly readOnly: readonly string[];
-  /** The share of the last minute in which all work stood still, waiting for disks or for memory; null where the kernel does not measure it. */
+  /**
+   * The fraction of the last minute in which all tasks were stalled on I/O or on memory. Null if the kernel does not
+   * measure it.
+   */
   readonly stalled: { readonly io: number | null; readonly memory: number | null };
-  /** Software RAIDs that lack disks, as `md0 1/2`. */
+  /** Software RAID arrays with missing disks, formatted as `md0 1/2`. */
   readonly degradedArrays: readonly string[];
-  /** Those that some disks are there of and that do not run. */
+  /** Software RAID arrays that are inactive although some of their disks are present. */
   readonly inactiveArrays: readonly string[];
 }
 
 /**
+ * Parses output such as:
  * ```
  * mount 36 35 98:0 / /var/lib/data rw,relatime - ext4 /dev/sdb1 ro,errors=remount-ro
  * fstab /var/lib/data defaults
@@ -249,7 +263,7 @@ export interface KernelState {
  * raid 1953382464 blocks super 1.2 [2/1] [U_]
  * raid md1 : inactive sdc1[0](S)
  * ```
- * The options before the dash are those of one place it is mounted at; the last ones are the file system's own.
+ * The options before the dash apply to one mount point. The options at the end apply to the file system itself.
  */
 export function parseKernelState(text: string): KernelState {
   const lines = linesOfWords(text);
@@ -279,7 +293,7 @@ function stalledIn(lines: readonly (readonly string[])[], part: string): number 
   return percent === undefined ? null : decimalOf("pressure", percent.replace("avg60=", "")) / 100;
 }
 
-/** The second line of an array tells how many disks it should have and how many of them work. */
+/** The second line of each array in /proc/mdstat gives the expected and the working number of disks. */
 function degradedIn(lines: readonly (readonly string[])[]): readonly string[] {
   let array = "";
   return lines.flatMap((words) => {

@@ -3,7 +3,7 @@ import type { MemberReadings, SettingFields } from "../engine";
 import type { Reading } from "../../probe/probe";
 import type { HostFacts, KernelState, Kills, LinuxProbes, Pulse } from "./probes";
 
-/** One host as it answered; what it did not answer keeps its reason. */
+/** The readings of one host. A failed reading carries the reason for the failure. */
 export interface Host {
   readonly node: string;
   readonly reachability: Reachability;
@@ -11,9 +11,9 @@ export interface Host {
   readonly facts: Reading<HostFacts>;
   readonly kills: Reading<Kills>;
   readonly kernel: Reading<KernelState>;
-  /** Busy share of all processors since the cycle before; null until there are two readings of the same boot. */
+  /** Utilization of all CPUs since the previous poll. Null until there are two readings from the same boot. */
   readonly cpuBusyRatio: number | null;
-  /** Since the count was read before; null while there are no two counts of the same boot. */
+  /** Number of OOM kills since the previous reading. Null until there are two readings from the same boot. */
   readonly oomKillsSinceLast: number | null;
 }
 export interface HostsSnapshot {
@@ -42,7 +42,7 @@ export function snapshotHosts(members: readonly MemberReadings<SettingFields, Li
   };
 }
 
-/** After a reboot every counter starts again; the difference to the boot before means nothing. */
+/** Returns both readings only if they come from the same boot, because a reboot resets every counter. */
 function sameBoot<T extends { readonly bootId: string }>(
   now: Reading<T>,
   before: Reading<T> | undefined,
@@ -54,16 +54,17 @@ function sameBoot<T extends { readonly bootId: string }>(
 function busyRatio(before: Pulse, now: Pulse): number | null {
   const total = now.cpuTotal - before.cpuTotal;
   const idle = now.cpuIdle - before.cpuIdle;
-  // The kernel's idle counter may step back a little on virtual processors.
+  // Clamp the result, because the kernel's idle counter can decrease slightly on virtual CPUs.
   return total <= 0 ? null : Math.min(1, Math.max(0, 1 - idle / total));
 }
 
-/** Clocks that differ by no more than this are called equal. */
+/** Clocks that differ by no more than this are treated as equal. */
 export const clockPlayMs = 500;
 
 /**
- * How far most hosts are ahead of this desktop, where they agree with one another and not with it: then it is the odd one, and each host is
- * compared with the others. Null where there are no two such hosts, or the desktop agrees.
+ * Returns how far a majority of the hosts (at least two) are ahead of this computer, if they agree with each other.
+ * This computer's clock is then assumed to be wrong, and each host is compared with the majority. Returns null if there
+ * is no such majority or this computer agrees with it.
  */
 export function sharedOffsetMs({ hosts }: HostsSnapshot): number | null {
   const clocks = hosts.flatMap(({ facts }) => clockOffsetMs(facts) ?? []);
@@ -76,7 +77,7 @@ export function sharedOffsetMs({ hosts }: HostsSnapshot): number | null {
   return Math.round(most.reduce((sum, { offsetMs }) => sum + offsetMs, 0) / most.length);
 }
 
-/** How far the node's clock is ahead of the desktop's; half the answer's duration is the uncertainty. */
+/** Returns how far the host's clock is ahead of this computer's. The uncertainty is half the round-trip time. */
 export function clockOffsetMs(
   facts: Reading<HostFacts>,
 ): { readonly offsetMs: number; readonly uncertainMs: number } | null {

@@ -4,23 +4,29 @@ import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { requireField } from "../../probe/parse/optional";
 import { NotThere, ParseError } from "../../probe/probe";
 
-/** What a member says of itself. Positions in the write-ahead log are bytes, instants milliseconds since the Unix epoch. */
+/**
+ * A member's own status from GET /patroni. WAL positions are in bytes, and timestamps are in milliseconds since the
+ * Unix epoch.
+ */
 export interface MemberStatus {
-  /** `running`, `starting`, `stopped`, `creating replica`, …: of PostgreSQL. */
+  /** The state of PostgreSQL, such as `running`, `starting`, `stopped` or `creating replica`. */
   readonly state: string;
-  /** What PostgreSQL is, not who holds the leader key: `primary` takes writes. */
+  /** PostgreSQL's actual role, regardless of which member holds the leader key. A `primary` accepts writes. */
   readonly role: "primary" | "replica" | "standby-leader" | "other";
   readonly timeline: number | null;
   readonly writtenBytes: number | null;
   readonly receivedBytes: number | null;
   readonly replayedBytes: number | null;
   readonly isReplayPaused: boolean;
-  /** When the last transaction that was replayed was committed; null for a server that replays nothing. */
+  /** The commit time of the last replayed transaction, or null if the server is not replaying WAL. */
   readonly replayedAt: number | null;
-  /** `streaming` or `in archive recovery`, as newer versions tell of a standby; null where it is neither, or not told. */
+  /**
+   * `streaming` or `in archive recovery`, which newer Patroni versions report for a standby. Null if neither applies or
+   * the field is missing.
+   */
   readonly replicationState: string | null;
   readonly replication: readonly { readonly name: string; readonly state: string; readonly syncState: string }[];
-  /** Nobody holds the leader key, as this member last read it. */
+  /** True if no member held the leader key when this member last read the DCS. */
   readonly isUnlocked: boolean;
   readonly isFailsafeActive: boolean;
   readonly isPaused: boolean;
@@ -36,7 +42,7 @@ export interface MemberStatus {
 
 function answered(what: string, text: string): JsonObject {
   const { status, body } = parseHttpAnswer(what, text);
-  // 503 with a body is how a member whose PostgreSQL does not run answers.
+  // Patroni responds with 503 and a normal body if PostgreSQL is not running.
   if (status !== 200 && status !== 503)
     throw new NotThere(sentence("patroni/answered-error", { status, said: body.trim().slice(0, 200) }));
   return parseJsonObject(what, body);
@@ -47,7 +53,7 @@ function countOrNull(object: JsonObject, name: string): number | null {
   return object.countOrNull(name);
 }
 
-/** `2026-11-24 12:05:06.593457+00:00` */
+/** Parses a timestamp such as `2026-11-24 12:05:06.593457+00:00`. */
 function instantIn(object: JsonObject, name: string): number | null {
   const text = object.textOrNull(name);
   const at = text === null ? Number.NaN : Date.parse(text.replace(" ", "T").replace(/(\.\d{3})\d+/, "$1"));
@@ -100,14 +106,17 @@ export function parseStatus(text: string): MemberStatus {
   };
 }
 
-/** `master` until 3, `primary` from 4 on. */
+/** Patroni 3 and older report the primary as `master`. Patroni 4 and newer report `primary`. */
 function roleOf(role: string | null): MemberStatus["role"] {
   if (role === "master" || role === "primary") return "primary";
   if (role === "standby_leader") return "standby-leader";
   return role === "replica" ? "replica" : "other";
 }
 
-/** One member as the store lists it; up to ttl old, and in a member that lost the store older. */
+/**
+ * A member as listed in the DCS. The data can be up to ttl old, or older if the reporting member has lost its DCS
+ * connection.
+ */
 export interface ListedMember {
   readonly name: string;
   /** `leader`, `standby_leader`, `sync_standby`, `quorum_standby` or `replica`. */
@@ -117,11 +126,14 @@ export interface ListedMember {
   readonly port: number | null;
   readonly apiUrl: string | null;
   readonly timeline: number | null;
-  /** As Patroni counts it; null where it says `unknown`, and for the leader. */
+  /** The replication lag that Patroni reports. Null for the leader, and if Patroni reports `unknown`. */
   readonly lagBytes: number | null;
-  /** `nofailover`, `nosync`, `clonefrom`, `failover_priority=0`, … */
+  /** The member's Patroni tags, such as `nofailover`, `nosync`, `clonefrom` or `failover_priority=0`. */
   readonly tags: readonly string[];
-  /** It is never to lead: tagged `nofailover`, or with a `failover_priority` of 0 or less, which Patroni takes for the same. */
+  /**
+   * True if the member must never be promoted: it is tagged `nofailover`, or its `failover_priority` is 0 or less,
+   * which Patroni treats the same way.
+   */
   readonly isKeptFromLeading: boolean;
 }
 
@@ -169,7 +181,7 @@ function lagOf(member: JsonObject): number | null {
   }
 }
 
-/** People write values as they like: `true`, `0`, `"0"`, a name. */
+/** Parses a member's tags. Tag values are user-defined and can have any type: `true`, `0`, `"0"` or a name. */
 function tagsOf(tags: JsonObject | null): Pick<ListedMember, "tags" | "isKeptFromLeading"> {
   const valueOf = (name: string): string =>
     attempt(() => String(tags?.flag(name))) ??
@@ -187,7 +199,7 @@ function tagsOf(tags: JsonObject | null): Pick<ListedMember, "tags" | "isKeptFro
   };
 }
 
-/** Null where the field is of another kind. */
+/** Returns null if the field has a different type than `read` expects. */
 function attempt<T>(read: () => T): T | null {
   try {
     return read();
@@ -197,21 +209,21 @@ function attempt<T>(read: () => T): T | null {
   }
 }
 
-/** Settings of the whole cluster, with Patroni's standards where it says nothing. */
+/** The cluster-wide dynamic configuration, with Patroni's defaults for unset values. */
 export interface ClusterSettings {
   readonly ttlMs: number;
   readonly loopWaitMs: number;
   readonly retryTimeoutMs: number;
   readonly allowedLagBytes: number;
   readonly isSynchronous: boolean;
-  /** `synchronous_mode` as it is set, to be written back; null where it is not. */
+  /** The raw value of `synchronous_mode`, saved so that it can be restored. Null if unset. */
   readonly synchronousMode: boolean | string | null;
-  /** How many replicas synchronous mode keeps synchronous; it takes fewer where there are not as many. */
+  /** The requested number of synchronous replicas. Patroni uses fewer if not enough are available. */
   readonly synchronousCount: number;
   readonly isStrict: boolean;
   readonly isFailsafe: boolean;
   readonly mayRewind: boolean;
-  /** The cluster follows one elsewhere, and may get its log from an archive instead of a stream. */
+  /** True for a standby cluster that may fetch WAL from an archive instead of streaming it. */
   readonly mayFollowArchive: boolean;
 }
 
@@ -236,7 +248,7 @@ export function parseSettings(text: string): ClusterSettings {
   };
 }
 
-/** People write `true`, `on`, and from 4.0 `quorum`. */
+/** Returns whether a setting is enabled. Enabled values include `true`, `on` and, since Patroni 4.0, `quorum`. */
 function isOn(object: JsonObject, name: string): boolean {
   const value = asSet(object, name);
   return typeof value === "string" ? !["off", "false", "no"].includes(value) : value;
@@ -251,7 +263,7 @@ function asSet(object: JsonObject, name: string): boolean | string {
   }
 }
 
-/** A change of leader: the timeline that ended, why, when and, where it is told, who took over. */
+/** An entry in Patroni's history: the timeline that ended, the reason, the time and, if reported, the new leader. */
 export interface PastChange {
   readonly timeline: number;
   readonly reason: string;
@@ -259,7 +271,10 @@ export interface PastChange {
   readonly newLeader: string | null;
 }
 
-/** `[[1, 67381880, "no recovery target specified", "2026-11-24T12:09:01.5+00:00", "t2"]]` */
+/**
+ * Parses GET /history, for example:
+ * `[[1, 67381880, "no recovery target specified", "2026-11-24T12:09:01.5+00:00", "t2"]]`
+ */
 export function parseHistory(text: string): readonly PastChange[] {
   const what = "the history";
   const { status, body } = parseHttpAnswer(what, text);

@@ -3,7 +3,9 @@ import { shareOut } from "../shared/shares";
 import { activityFigure, lagFigure } from "./members";
 import type { PatroniSnapshot } from "./snapshot";
 
-/** Every member holds all the data, so only the work of serving clients can be shared out; none of it is a must. */
+/**
+ * Every member holds all the data, so only the client load can be distributed. An uneven distribution is not a fault.
+ */
 export function patroniBalance(snapshot: PatroniSnapshot): readonly Balance[] {
   const { members } = snapshot;
   const followers = members.filter(({ standing }) => standing.kind !== "leader");

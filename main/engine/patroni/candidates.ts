@@ -6,9 +6,10 @@ import type { ListedMember } from "./answers";
 import { lagBytes, soleLeader, timelineOf, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 /**
- * Why Patroni would not promote a member in the leader's place, as it judges that itself: only just before the leader steps down, so that
- * its API accepts what it will then refuse, and by where the leader was a loop before, so that for loop_wait it takes one that is far
- * behind (3.0). Judged here by what both say now. Empty for a candidate.
+ * Lists the reasons why Patroni would not promote a member, based on the current state of the member and the leader.
+ * The list is empty for a valid candidate. Patroni's own check is not enough (3.0). It runs only just before the leader
+ * steps down, so the API accepts requests that later fail. It also uses the leader's position from the previous loop,
+ * so for up to loop_wait it accepts a replica that is far behind.
  */
 export function obstaclesTo(snapshot: PatroniSnapshot, target: PatroniMember): readonly Sentence[] {
   const { member, standing, listed } = target;
@@ -29,7 +30,10 @@ export function obstaclesTo(snapshot: PatroniSnapshot, target: PatroniMember): r
   return reasons;
 }
 
-/** From version 14 on Patroni resumes replay by itself (3.0), and from 13 on a promotion does. */
+/**
+ * Returns a blocker if paused WAL replay would prevent promotion. Patroni 3.0 resumes replay automatically on
+ * PostgreSQL 14 and newer, and promotion itself resumes replay on 13 and newer.
+ */
 export function heldByPause({ member, standing }: PatroniMember): Sentence | null {
   if (standing.kind !== "replica") return null;
   const { isReplayPaused, serverVersion } = standing.status;
@@ -40,7 +44,9 @@ export function heldByPause({ member, standing }: PatroniMember): Sentence | nul
 
 const synchronousRoles: ReadonlySet<string> = new Set(["sync_standby", "quorum_standby"]);
 
-/** By the list, which may name members that are not kept here. */
+/**
+ * Returns the synchronous standbys in Patroni's member list, which may include members that Evenkeel does not monitor.
+ */
 export function listedSynchronous({ view }: PatroniSnapshot): readonly ListedMember[] {
   return (view?.members ?? []).filter(({ role }) => synchronousRoles.has(role));
 }
@@ -67,7 +73,7 @@ function timelineObstacle(snapshot: PatroniSnapshot, target: PatroniMember): Sen
     : sentence("patroni/other-timeline", { member: target.member, timeline, leaderTimeline: wanted });
 }
 
-/** Which database cluster each member says it holds. */
+/** Lists the database system identifier that each member reports. */
 export function identifiersIn({
   members,
 }: PatroniSnapshot): readonly { readonly member: string; readonly id: string }[] {
@@ -79,8 +85,8 @@ export function identifiersIn({
 }
 
 /**
- * Where the leader was created anew, as after its key was removed from the store, the others hold the only copy of the old data: nobody is to
- * take the leader's instead.
+ * Blocks copying from a leader whose system identifier differs from the majority's. If the leader was reinitialized,
+ * for example after its key was removed from the DCS, the other members hold the only copy of the old data.
  */
 export function objectionsToCopying(snapshot: PatroniSnapshot, leader: string): readonly Sentence[] {
   const told = identifiersIn(snapshot);
@@ -95,7 +101,10 @@ function isOfAnotherCluster(snapshot: PatroniSnapshot, { status }: PatroniMember
   return own != null && its != null && own !== its;
 }
 
-/** Members that Patroni might promote, for all that can be told: they were not read, or are not kept here. */
+/**
+ * Lists the members that Patroni might promote but that Evenkeel cannot assess, because they could not be read or are
+ * not monitored.
+ */
 export function mayBeCandidates(snapshot: PatroniSnapshot): readonly string[] {
   const { members, view, settings } = snapshot;
   const strangers = (view?.members ?? []).filter(

@@ -27,8 +27,8 @@ const wantedKeys = {
 };
 
 /**
- * Prints the wanted settings of a Patroni process: of one file or of all in a directory, and of its environment, which wins.
- * The files are filtered on the node, so that no secret leaves it.
+ * A shell script that prints selected settings of a Patroni process, from its configuration file or directory and from
+ * its environment, which takes precedence. The files are filtered on the host so that no secret leaves it.
  */
 export const configurationScript = `
 pid=$1 file=$2 found=
@@ -42,18 +42,20 @@ tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n 's/^PATRONI_\\(SCOPE\\|NAMESPA
 exit 0
 `.trim();
 
-/** Everything is null that is not told. */
+/** The local configuration of a Patroni process. Settings that were not found are null. */
 export interface Configuration {
-  /** False where the file may not be read with this login. */
+  /** False if the SSH account cannot read the configuration file. */
   readonly isReadable: boolean;
   readonly scope: string | null;
-  /** Where in the store its scope lies, without slashes; Patroni's own where the configuration names none. */
+  /** The DCS namespace without leading or trailing slashes. Patroni's default if the configuration sets none. */
   readonly namespace: string | null;
   readonly name: string | null;
   readonly listen: string | null;
   readonly connectAddress: string | null;
   readonly isTls: boolean;
-  /** What it wants its clients to show is taken from what it shows itself. */
+  /**
+   * If the REST API verifies client certificates, Patroni's own server certificate and key are used as the client's.
+   */
   readonly certFile: string | null;
   readonly keyFile: string | null;
   readonly changesNeedLogin: boolean;
@@ -64,7 +66,7 @@ export interface Configuration {
   readonly store: {
     readonly kind: string;
     readonly isTls: boolean;
-    /** `address:port`, in the order of the configuration. */
+    /** The DCS endpoints as `address:port`, in configuration order. */
     readonly hosts: readonly string[];
   } | null;
 }

@@ -32,7 +32,7 @@ export function patroniConsistency(snapshot: PatroniSnapshot): Consistency {
   };
 }
 
-/** Whether each server takes writes, as its Patroni says, as PostgreSQL says and as its processes show. */
+/** Builds a table that compares each server's role according to Patroni, PostgreSQL and the process list. */
 function roleTable(snapshot: PatroniSnapshot): FactTable {
   const { members } = snapshot;
   return factTable({
@@ -59,7 +59,7 @@ function roleTable(snapshot: PatroniSnapshot): FactTable {
   });
 }
 
-/** What the store holds, which is up to ttl old. */
+/** Builds a table of the member list in the DCS, which can be up to ttl old. */
 function memberTable({ view, members }: PatroniSnapshot): FactTable {
   const from = members.find(({ cluster }) => cluster.kind === "value")?.cluster.evidence.id ?? "";
   return factTable({

@@ -16,7 +16,7 @@ import { rest, serverLoginOf, type PatroniSite } from "./settings";
 import { leaderIn } from "./snapshot";
 
 export const patroniDiscovery: Discovery = {
-  // Run from a script Patroni has its own name, run as a module Python's.
+  // The process name is "patroni" if Patroni is started as a script, and Python's name if it is started as a module.
   processNames: ["patroni", "python*", "postgres", "postmaster"],
   look: async (access, ask) => {
     const processes = await ask.processes();
@@ -28,8 +28,8 @@ export const patroniDiscovery: Discovery = {
 };
 
 /**
- * `python3 /usr/bin/patroni /etc/patroni/config.yml` or `python3 -m patroni …`; not patronictl, not patroni_aws, and not a PostgreSQL whose
- * data directory has the name.
+ * Matches `python3 /usr/bin/patroni /etc/patroni/config.yml` and `python3 -m patroni …`. Does not match patronictl,
+ * patroni_aws, or a PostgreSQL process with "patroni" in its data directory path.
  */
 function isPatroni({ name, argv }: HostProcess): boolean {
   const [, first = "", second = ""] = argv;
@@ -57,7 +57,7 @@ async function lookAt(
   const configured = { ...settingsOf(access, ask, process, configuration, server), fileAccount };
   const siteOf = (settings: PatroniSite["settings"]): PatroniSite => ({ member: "", node: access.node, settings });
   try {
-    // A configuration that may not be read does not tell whether it takes TLS.
+    // If the configuration file is unreadable, it is unknown whether the API uses TLS, so try with and without.
     const { settings, status } = await inClearOrTls(ask, async (tls) => {
       const tried = { ...configured, tls: configured.tls || tls };
       return { settings: tried, status: parseStatus(await ask.call(rest(siteOf(tried), "GET", "/patroni"))) };
@@ -66,7 +66,7 @@ async function lookAt(
     const view = parseCluster(await ask.call(rest(site, "GET", "/cluster")));
     const { members } = view;
     const own = members.find((listed) => isOwn(listed, settings, ask.address));
-    // Who cannot reach the store in time drops out of the list, as under load.
+    // A member that cannot reach the DCS in time, for example under load, drops out of the member list.
     if (own === undefined || leaderIn(view) === null)
       problems.push(sentence("patroni/list-incomplete", { node: access.node }));
     const { scope } = status;
@@ -90,7 +90,8 @@ async function lookAt(
     };
   } catch (error) {
     problems.push(ask.reasonOf(error));
-    // Its configuration tells whom it belongs with, though it does not answer: it may hang, or want a certificate.
+    // The API did not respond: it may be hung or require a client certificate. The configuration still identifies the
+    // member's cluster.
     const { scope } = configured;
     if (scope === "") return { members: [], peers: [], problems };
     const clusterKeys = keysOf(configured, access.node, ask.address, []);
@@ -126,10 +127,11 @@ async function readConfiguration(
 }
 
 /**
- * Many clusters have the same scope, in stores or namespaces of their own, and members that are named alike. What a store holds under the
- * one scope is the list of its members, so those belong together that list each other's servers, also by a list that is old. The system
- * identifier is no such proof: a standby cluster has that of the one it follows. One that does not answer is listed by the others, be it
- * by the address it is configured with, or by what it is reached at from here where its configuration may not be read.
+ * Builds the keys that group discovered members into clusters. Scope and member names are not enough, because clusters
+ * in different DCSs or namespaces often share them. Neither is the system identifier, because a standby cluster shares
+ * it with its source. Members therefore belong together if they list each other's servers, even in a stale list. An
+ * unresponsive member is matched by its configured address or, if its configuration is unreadable, by the address that
+ * Evenkeel connects to.
  */
 function keysOf(
   { scope, postgresHost, postgresPort }: PatroniSite["settings"],
@@ -146,8 +148,8 @@ function keysOf(
 }
 
 /**
- * Members of one cluster have one place in one store, though each may be given other addresses of it. One at loopback is every host's own,
- * and tells no two stores apart.
+ * Returns the cluster's location in the DCS. All members share the location, although each may use different DCS
+ * endpoints. Loopback endpoints are ignored because they are the same on every host and do not identify a DCS.
  */
 function configuredIn(
   { namespace, store }: Configuration,
@@ -158,7 +160,7 @@ function configuredIn(
   return { name, places: hosts.map((host) => `${name} ${store?.kind ?? ""} ${host}`) };
 }
 
-/** The postmaster that this Patroni keeps, by the data directory where that is known. */
+/** Finds the postmaster that this Patroni process manages, by its data directory if that is known. */
 function serverOf(
   patroni: HostProcess,
   processes: readonly HostProcess[],
@@ -176,7 +178,7 @@ function serverOf(
   return {
     dataDirectory: dataDirectory ?? (found === undefined ? "" : directoryOf(found)),
     port: Number((found === undefined ? "" : given(found, "port")) || "0"),
-    // Patroni names the server after the scope unless told otherwise.
+    // Patroni sets cluster_name to the scope by default.
     scope: found === undefined ? "" : given(found, "cluster_name"),
   };
 }
@@ -224,7 +226,10 @@ function settingsOf(
   };
 }
 
-/** The store's address on this very host where it has one, else its first; none where it would take certificates or another language. */
+/**
+ * Chooses the DCS endpoint on this host if there is one, and otherwise the first. Returns null if the DCS requires TLS
+ * or is neither etcd nor Consul.
+ */
 function storeOf(
   { store }: Configuration,
   ownAddress: string,
@@ -235,8 +240,9 @@ function storeOf(
 }
 
 /**
- * The socket where the server sees the login's own account and needs no password, else TCP, over TLS where it takes nothing else. Asking
- * PostgreSQL itself is one witness of several; one that lets nobody in now is asked again in every reading.
+ * Chooses how to connect to PostgreSQL: through the Unix socket if peer authentication works, and otherwise through
+ * TCP, with TLS if the server requires it. A failed login is not fatal, because SQL is only one of several data sources
+ * and every poll tries again.
  */
 async function withLogin(
   ask: DiscoveryAsk,
@@ -254,7 +260,7 @@ async function withLogin(
   const overSocket = ask.given.user === "" && settings.socketDirectory !== "" ? [settings] : [];
   const asPeer = isOwnAccount ? [] : overSocket.map((direct) => ({ ...direct, peerAccount: settings.account }));
   for (const tried of [...overSocket, ...asPeer]) {
-    // A refusal only rules out this way. If the last way fails too, every poll reports why.
+    // A failure only rules out this connection method. If the last method fails too, every poll reports the reason.
     if (
       await asked(tried).then(
         () => true,
@@ -271,19 +277,21 @@ function isOwn(listed: ListedMember, settings: PatroniSite["settings"], address:
   return [settings.postgresHost, address].includes(listed.host ?? "") && listed.port === settings.postgresPort;
 }
 
-/** What another member's host may be known by: its name in the cluster first, its address last. */
+/**
+ * Lists the names that may identify another member's host, starting with the member name and ending with its address.
+ */
 function namesOf({ name, host, apiUrl }: ListedMember): readonly string[] {
   const api = apiUrl === null ? "" : (urlOf(apiUrl)?.hostname.replace(/^\[|\]$/g, "") ?? "");
   return [...new Set([name, host ?? "", api])].filter((one) => one !== "" && !isLoopback(one));
 }
 
-/** `10.0.0.41:8008`, `[::1]:8008`, `db-1` */
+/** Parses an address such as `10.0.0.41:8008`, `[::1]:8008` or `db-1`. */
 function addressOf(text: string, standardPort: number): { readonly host: string; readonly port: number } {
   const [, host = text, port] = /^(\[[^\]]+\]|[^:]+):(\d+)$/.exec(text) ?? [];
   return { host: host.replace(/^\[|\]$/g, ""), port: port === undefined ? standardPort : Number(port) };
 }
 
-/** A service that listens everywhere is dialled at its host's own loopback. */
+/** Converts a wildcard listen address to the host's loopback address. */
 function dialled(host: string): string {
   if (["0.0.0.0", "*", "", "localhost"].includes(host)) return "127.0.0.1";
   return host === "::" ? "::1" : host;

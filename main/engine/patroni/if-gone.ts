@@ -6,7 +6,10 @@ import { answering, isPaused, lagBytes, memberIn, soleLeader, undetermined } fro
 import type { PatroniMember, PatroniSnapshot } from "./snapshot";
 import { storeSaid } from "./store";
 
-/** As Patroni would act now; without its store it would not, and that is the greater trouble. */
+/**
+ * Predicts what Patroni would do if each member failed. Returns nothing if the DCS is down, because Patroni cannot fail
+ * over then and the DCS outage is the bigger problem.
+ */
 export function patroniIfGone(snapshot: PatroniSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const leader = soleLeader(snapshot);
   if (leader === null || storeSaid(snapshot).isLost) return [];
@@ -14,7 +17,7 @@ export function patroniIfGone(snapshot: PatroniSnapshot, ended: ReadonlySet<stri
   const heirs = candidatesOf(snapshot).flatMap(({ member }) => (isLeft(member) ? [member] : []));
   const copies = answering(snapshot).flatMap((one) => (one === leader ? [] : [one.member]));
   const { isSynchronous = false, isStrict = false } = snapshot.settings ?? {};
-  // Where there is another replica, Patroni makes that one synchronous, and a candidate.
+  // If another replica is available, Patroni makes it synchronous, which also makes it a failover candidate.
   const mayBecome = isSynchronous && copies.filter(isLeft).length > 1;
   const mayMiss = mayBecome || undetermined(snapshot).length > 0 || mayBeCandidates(snapshot).length > 0;
   const paused = sentence("patroni/gone.paused", { heir: heirs[0] ?? "" });
@@ -34,7 +37,10 @@ export function patroniIfGone(snapshot: PatroniSnapshot, ended: ReadonlySet<stri
   return told.map((one) => (one.member === leader.member ? one : { member: one.member, ...waits }));
 }
 
-/** In synchronous mode a replaced leader acknowledges nothing, for its standby has left it. Without, only a watchdog stops one whose Patroni hangs. */
+/**
+ * Describes the risk if Patroni hangs on the leader. In asynchronous mode only a watchdog stops that primary. In
+ * synchronous mode it cannot acknowledge commits, because its standby has disconnected.
+ */
 function ifItHangs({ node, postmaster }: PatroniMember): Sentence {
   const isNone = postmaster.kind === "value" && postmaster.value.kind === "running" && postmaster.value.lacksWatchdog;
   return sentence(isNone ? "patroni/gone.no-watchdog" : "patroni/gone.watchdog-unseen", { node });

@@ -29,7 +29,9 @@ import { patroniIfGone } from "./if-gone";
 import { patroniVersions } from "./versions";
 import { patroniTolerance } from "./tolerance";
 
-/** PostgreSQL kept by Patroni, over its REST API; tried on 3.0. */
+/**
+ * The engine for PostgreSQL clusters managed by Patroni. It uses Patroni's REST API and was tested with Patroni 3.0.
+ */
 export const patroni = defineEngine(
   withClientRouting(patroniRouting, {
     id: "patroni",

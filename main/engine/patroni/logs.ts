@@ -6,10 +6,9 @@ import { controlOf } from "../shared/service-control";
 import type { patroniSettings } from "./settings";
 
 /**
- * ```
- * 2026-11-24 12:07:13,204 INFO: demoted self because DCS is not accessible and I was a leader
- * ```
- * The time is the host's own, without a zone; under systemd the journal tells it.
+ * Patroni's log sources and patterns. Timestamps are in the host's local time with no zone; under systemd the journal
+ * supplies the time. Example:
+ * `2026-11-24 12:07:13,204 INFO: demoted self because DCS is not accessible and I was a leader`
  */
 export const patroniLogs: EngineLogs<typeof patroniSettings> = {
   sources: ({ settings }) => {

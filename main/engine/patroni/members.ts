@@ -16,7 +16,7 @@ import {
   type PatroniSnapshot,
 } from "./snapshot";
 
-/** One entry a member, with the figures of the members table. */
+/** Builds one row per member, with the metrics for the members table. */
 export function patroniMembers(snapshot: PatroniSnapshot): readonly EngineMember[] {
   return snapshot.members.map((member) => ({
     member: member.member,
@@ -106,7 +106,10 @@ function notReplayedFigure(member: PatroniMember): Figure {
   return figureOf(member.status, "bytes", (status) => notReplayedBytes(status) ?? sentence("patroni/not-told"));
 }
 
-/** By the strongest witness there is: PostgreSQL, its Patroni, its processes. */
+/**
+ * Reports whether the member accepts writes, using the most reliable source available: PostgreSQL, then Patroni, then
+ * the process list.
+ */
 export function writesFigure({ takesWrites, server, status, postmaster }: PatroniMember): Figure {
   const witness = [server, status, postmaster].find((reading) => reading.kind === "value") ?? status;
   if (takesWrites !== null) return known(takesWrites, "flag", witness.evidence.id);

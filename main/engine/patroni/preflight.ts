@@ -21,7 +21,7 @@ export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
     const endBytes = Math.max(
       ...now.members.map(({ status }) => (status.kind === "value" && walPosition(status.value)) || 0),
     );
-    // The leader key has expired, and the replicas that were streaming have all of the leader's WAL.
+    // Simulate the state after the leader key has expired. Replicas that were streaming have all of the leader's WAL.
     const dropLeader = (view: ClusterView): ClusterView => ({
       ...view,
       members: view.members.filter(({ name }) => name !== leader.name),

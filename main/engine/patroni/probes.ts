@@ -26,10 +26,13 @@ import {
 } from "./server";
 import { rest, serverLoginOf, type PatroniSite } from "./settings";
 
-/** Whether the store that holds the leader key has a majority, as the one of its members says that this host asks. */
+/** Whether the DCS has quorum, according to the DCS endpoint that this host queries. */
 export type StoreHealth = "majority" | "no-majority";
 
-/** etcd: `{"health":"true"}`, with 503 `{"health":"false"}`; consul: the leader's address in quotes, or nothing in them. */
+/**
+ * Parses a DCS health response. etcd returns `{"health":"true"}`, or 503 with `{"health":"false"}`. Consul returns its
+ * leader's address in quotes, or empty quotes if it has no leader.
+ */
 export function parseStore(text: string): StoreHealth {
   const what = "the health of the store";
   const { status, body } = parseHttpAnswer(what, text);
@@ -61,7 +64,9 @@ export interface PatroniProbes extends ServerProbes, Readonly<Record<string, Pro
   readonly server: Probe<ServerState>;
   readonly postmaster: Probe<Postmaster>;
   readonly liveness: Probe<Liveness>;
-  /** Of Patroni alone: its PostgreSQL is no child of it. */
+  /**
+   * The activity of the Patroni process only. PostgreSQL is not included, because it is not a child process of Patroni.
+   */
   readonly activity: Probe<Activity>;
   readonly store: Probe<StoreHealth>;
 }

@@ -6,23 +6,24 @@ import { quote } from "../../ssh/quote";
 import type { BlockCounters } from "../shared/postgresql-server/blocks";
 import { workColumns, workIn, type Work } from "../shared/postgresql-server/work";
 
-/** What PostgreSQL itself says, without Patroni. */
+/** The server's state, queried directly from PostgreSQL instead of through Patroni. */
 export interface ServerState extends BlockCounters, Work {
   readonly isInRecovery: boolean;
   readonly timeline: number | null;
   readonly maxConnections: number;
-  /** Null for a login without pg_read_all_stats, which sees nothing of other accounts' sessions. */
+  /** Null if the database role lacks pg_read_all_stats and so cannot see other roles' sessions. */
   readonly activity: {
     readonly connectionCount: number;
-    /** Sessions that wait for a lock another one holds. */
+    /** The number of sessions that are waiting for a lock. */
     readonly lockWaitCount: number;
     readonly oldestIdleInTransactionMs: number | null;
   } | null;
 }
 
 /**
- * The timeline as PostgreSQL's engine reads it, because pg_control_checkpoint() names the old one right after a promotion; the sessions too:
- * no row of them for a login that does not see them, to whom pg_stat_activity gives nulls.
+ * Queries the server's state in the same way as the PostgreSQL engine. The timeline does not come from
+ * pg_control_checkpoint(), which still reports the old timeline right after a promotion. Session counts are null for a
+ * role that cannot see other sessions in pg_stat_activity.
  */
 export const serverStatement = `SELECT pg_is_in_recovery() AS in_recovery,
  CASE WHEN pg_is_in_recovery() THEN (SELECT received_tli FROM pg_stat_wal_receiver)
@@ -52,7 +53,7 @@ export function parseServer(text: string): ServerState {
         : {
             connectionCount,
             lockWaitCount: row.number("lock_waits"),
-            // Recordings that are older do not tell.
+            // Older recordings lack this column.
             oldestIdleInTransactionMs: row.has("idle_in_transaction_ms")
               ? row.numberOrNull("idle_in_transaction_ms")
               : null,
@@ -64,24 +65,36 @@ export function parseServer(text: string): ServerState {
   };
 }
 
-/** The server that Patroni started, by its host's own word, whoever answers. */
+/**
+ * The state of the postmaster that Patroni started, read from the host's process list. It is available even if Patroni
+ * and PostgreSQL do not respond.
+ */
 export type Postmaster =
   | { readonly kind: "not-running" }
   | {
       readonly kind: "running";
       readonly pid: number;
       readonly isStopped: boolean;
-      /** Told by its children: only a server that takes writes has a WAL writer, only one in recovery a startup process. */
+      /**
+       * Derived from the child processes: only a primary has a WAL writer, and only a server in recovery has a startup
+       * process.
+       */
       readonly takesWrites: boolean | null;
-      /** It streams from another server; null where its processes do not tell. */
+      /** Whether the server streams WAL from another server. Null if the process titles do not show it. */
       readonly isReceiving: boolean | null;
-      /** The WAL file that its archiver failed on last; null where it archived one since, or does not say. */
+      /**
+       * The WAL file that the archiver last failed on. Null if archiving has succeeded since or the process title does
+       * not show it.
+       */
       readonly unarchivedFile: string | null;
-      /** Its host has no such device. Whether Patroni uses one that is there is not seen. */
+      /** True if the host has no watchdog device. If a device exists, it is unknown whether Patroni uses it. */
       readonly lacksWatchdog: boolean;
     };
 
-/** Builtins only. Patroni starts it with `-D <directory> --config-file=…`; a shell's `read` drops the zero bytes between the words. */
+/**
+ * Builds a script that finds the postmaster using only shell builtins. Patroni starts it with `-D <directory>
+ * --config-file=…`, and the shell's `read` drops the NUL bytes between the arguments.
+ */
 export function postmasterScript(dataDirectory: string): string {
   return `for p in /proc/[0-9]*; do
  name=; read -r name <"$p/comm" || continue
@@ -97,14 +110,16 @@ set -- /dev/watchdog*; [ -e "$1" ] || echo no-watchdog
 }
 
 /**
+ * Parses the output of `postmasterScript`:
  * ```
  * postmaster 183 (postgres) S 1 183 183 0 -1 4194560 …
  * child postgres: lab: walwriter
  * no-watchdog
  * seen
  * ```
- * A standby has `startup recovering 000000010000000000000003` and, while it streams, `walreceiver streaming 0/3000148`. An archiver says
- * `archiver last was 000000010000000000000003` or `archiver failed on …`. With `update_process_title` off none says what it does.
+ * A standby shows `startup recovering 000000010000000000000003` and, while streaming, `walreceiver streaming
+ * 0/3000148`. The archiver shows `archiver last was 000000010000000000000003` or `archiver failed on …`. If
+ * `update_process_title` is off, the titles show no activity.
  */
 export function parsePostmaster(text: string): Postmaster {
   const lines = text.trim().split("\n");

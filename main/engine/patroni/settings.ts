@@ -5,43 +5,46 @@ import { buildContainerSocketTarget, buildSocketTarget } from "../shared/postgre
 import { controlOf } from "../shared/service-control";
 import { tlsOf, tlsSettings } from "../shared/tls";
 
-/** What is known of one member: a Patroni process and the PostgreSQL it keeps. Discovery fills it in. */
+/**
+ * The settings of one member, which is a Patroni process and the PostgreSQL server that it manages. Discovery fills
+ * them in.
+ */
 export const patroniSettings = {
-  /** Where its REST API listens, as seen from its own host. */
+  /** The address of the REST API, as reached from the member's own host. */
   host: { kind: "text", default: "127.0.0.1" },
   port: { kind: "number", default: 8008 },
   ...tlsSettings,
-  /** Its REST API takes changes only with a user and a password. */
+  /** True if the REST API requires a username and password for changes. */
   changesNeedLogin: { kind: "flag", default: false },
-  /** Who changes something over its REST API; empty where that is not known. */
+  /** The REST API username for changes. Empty if unknown. */
   restUser: { kind: "text", default: "" },
   scope: { kind: "text", default: null },
-  /** Its own name in the cluster, which need not be its host's. */
+  /** The member's name in Patroni, which may differ from its hostname. */
   name: { kind: "text", default: null },
-  /** The address other members reach its PostgreSQL at. */
+  /** The address at which other members connect to this member's PostgreSQL. */
   postgresHost: { kind: "text", default: null },
   postgresPort: { kind: "number", default: 5432 },
-  /** Where PostgreSQL's Unix socket is; empty when it is asked over TCP. */
+  /** The directory of PostgreSQL's Unix socket. Empty to connect over TCP. */
   socketDirectory: { kind: "text", default: "" },
   dataDirectory: { kind: "text", default: "" },
   user: { kind: "text", default: "postgres" },
   database: { kind: "text", default: "postgres" },
-  /** The account that opens PostgreSQL's socket, for peer authentication; empty for the login's own. */
+  /** The OS account that opens PostgreSQL's socket for peer authentication. Empty to use the SSH account. */
   peerAccount: { kind: "text", default: "" },
-  /** The account that reads the data directory and the process table, through sudo; empty for the login's own. */
+  /** The OS account that reads the data directory and the process list through sudo. Empty to use the SSH account. */
   fileAccount: { kind: "text", default: "" },
-  /** PostgreSQL is asked over TLS. */
+  /** True to connect to PostgreSQL over TLS. */
   postgresTls: { kind: "flag", default: false },
-  /** The account Patroni and PostgreSQL run as. */
+  /** The OS account that Patroni and PostgreSQL run as. */
   account: { kind: "text", default: "postgres" },
-  /** What starts and stops Patroni, such as `systemd:patroni.service`. */
+  /** The service that starts and stops Patroni, such as `systemd:patroni.service`. */
   control: { kind: "text", default: "" },
-  /** As in /proc/<pid>/comm; `python3` where Patroni is run as a module. */
+  /** The process name in /proc/<pid>/comm. It is `python3` if Patroni runs as a module. */
   processName: { kind: "text", default: "patroni" },
   logFile: { kind: "text", default: "" },
-  /** Where Patroni keeps the leader key: `etcd`, `etcd3`, `consul`, `zookeeper`, `kubernetes`; empty when it could not be read. */
+  /** The DCS type: `etcd`, `etcd3`, `consul`, `zookeeper` or `kubernetes`. Empty if it could not be read. */
   storeKind: { kind: "text", default: "" },
-  /** The one of its addresses that is asked from this host; empty when it is not asked. */
+  /** The DCS address to query from this host. Empty to skip the DCS health check. */
   storeHost: { kind: "text", default: "" },
   storePort: { kind: "number", default: 0 },
 } as const satisfies SettingFields;
@@ -55,7 +58,7 @@ export function restOf({ settings }: PatroniSite): HttpLogin {
   return { service: "Patroni", target: { kind: "tcp", host, port }, tls: tlsOf(settings) };
 }
 
-/** A request to a member's REST API. */
+/** Builds a request to a member's REST API. */
 export function rest(
   site: PatroniSite,
   method: HttpCall["method"],
@@ -63,7 +66,7 @@ export function rest(
   body?: Readonly<Record<string, unknown>>,
 ): HttpCall {
   const { changesNeedLogin, restUser } = site.settings;
-  // Reading is free to everybody; who changes something says who it is.
+  // Only requests that change something need authentication.
   const isNamed = method !== "GET" && changesNeedLogin && restUser !== "";
   const login = isNamed ? { ...restOf(site), account: { user: restUser, by: "basic" } as const } : restOf(site);
   const call = { kind: "http", login, method, path } as const;

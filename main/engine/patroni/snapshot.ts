@@ -15,8 +15,9 @@ import type { Postmaster, ServerState } from "./server";
 import type { PatroniSite, patroniSettings } from "./settings";
 
 /**
- * What a member is now. `leader` takes writes and is named by its own view; `keyless` takes writes and is not; `serverless` is a Patroni
- * whose PostgreSQL does not run. The others are what Patroni is, whatever its PostgreSQL does: that takes writes without it too.
+ * A member's current state. A `leader` accepts writes and reports itself as the leader. A `keyless` member accepts
+ * writes without holding the leader key. A `serverless` member has Patroni running but not PostgreSQL. The remaining
+ * states describe only Patroni, so PostgreSQL may still be accepting writes.
  */
 export type Standing =
   | { readonly kind: "leader" | "keyless" | "standby-leader" | "replica" | "serverless"; readonly status: MemberStatus }
@@ -26,7 +27,7 @@ export interface PatroniMember extends SlotKeeper {
   readonly site: PatroniSite;
   readonly member: string;
   readonly node: string;
-  /** Its name in the cluster. */
+  /** The member's name in Patroni. */
   readonly name: string;
   readonly reachability: Reachability;
   readonly standing: Standing;
@@ -40,11 +41,14 @@ export interface PatroniMember extends SlotKeeper {
   readonly archiving: Reading<Archiving>;
   readonly liveness: Reading<Liveness>;
   readonly store: Reading<StoreHealth>;
-  /** As PostgreSQL says, else as Patroni says, else as the server's processes show; null when nothing tells. */
+  /**
+   * Whether the server accepts writes, according to PostgreSQL, then Patroni, then the process list. Null if no source
+   * is available.
+   */
   readonly takesWrites: boolean | null;
-  /** As the store lists it; null where nobody tells, or it is not listed. */
+  /** The member's entry in the DCS. Null if the member is not listed or the list could not be read. */
   readonly listed: ListedMember | null;
-  /** Since the reading before the member has not seen its store. */
+  /** True if the member has not contacted the DCS since the previous poll. */
   readonly storeStoodStill: boolean;
   readonly blocks: Blocks | null;
   readonly stalledWriteCount: number;
@@ -53,7 +57,7 @@ export interface PatroniMember extends SlotKeeper {
 
 export interface PatroniSnapshot {
   readonly members: readonly PatroniMember[];
-  /** The list as the leader tells it, else as anyone does; null where nobody could be asked. */
+  /** The member list as reported by the leader, or otherwise by any member. Null if no member responded. */
   readonly view: ClusterView | null;
   readonly settings: ClusterSettings | null;
 }
@@ -84,7 +88,10 @@ export function snapshotMembers(all: readonly Readings[]): PatroniSnapshot {
   };
 }
 
-/** One that asks another store, or has lost its own, may tell others; where two tell different ones, the one that takes writes counts. */
+/**
+ * Returns the settings that most members report, because a member that uses a different DCS or has lost its connection
+ * may report other values. In a tie, the member that accepts writes wins.
+ */
 function settingsOfMost(all: readonly Readings[]): ClusterSettings | null {
   return toldByMost(
     all.flatMap(({ readings }) =>
@@ -102,8 +109,9 @@ function settingsOfMost(all: readonly Readings[]): ClusterSettings | null {
 }
 
 /**
- * Views may be old where a member lost its store, so the one whose own teller it names as leader comes first; of two such the one whose leader
- * most members name, for a member that asks another store leads there.
+ * Chooses the most reliable member list. A member that has lost the DCS reports a stale list, so a list from the leader
+ * itself is preferred. If two members claim to be the leader, as happens when one uses a different DCS, the one that
+ * most members report wins.
  */
 function bestView(all: readonly Readings[]): ClusterView | null {
   const told = all.flatMap(({ site, readings }) =>
@@ -144,19 +152,23 @@ function standingOf(
   if (status.kind === "value") {
     const { state, role } = status.value;
     if (state === "unknown") return unanswered(member, status.value, postmaster);
-    // From 4.0 on a replica that follows says `streaming`.
+    // Since Patroni 4.0, a replica that is replicating reports `streaming`.
     if (state !== "running" && state !== "streaming") return { kind: "serverless", status: status.value };
     if (role === "standby-leader") return { kind: "standby-leader", status: status.value };
     if (role !== "primary") return { kind: "replica", status: status.value };
     const isNamed = cluster.kind !== "value" || leaderIn(cluster.value) === settings.name;
     return { kind: isNamed ? "leader" : "keyless", status: status.value };
   }
-  // Nobody receives anything from a Patroni. That its server feeds replicas says nothing of it: a server does so without its Patroni too.
+  // Connected replicas are no evidence that Patroni is alive, because PostgreSQL keeps streaming to them without
+  // Patroni.
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: [] };
   return notServing("patroni", member, status.reason, witnesses);
 }
 
-/** `unknown` is what Patroni says when its PostgreSQL did not answer it, which proves nothing while the host shows the process. */
+/**
+ * Resolves Patroni's `unknown` state, which means that PostgreSQL did not respond to Patroni. The server is not
+ * considered down while its process exists.
+ */
 function unanswered(member: string, status: MemberStatus, postmaster: Reading<Postmaster>): Standing {
   const reason = sentence("patroni/server-silent", { member });
   if (postmaster.kind !== "value") return { kind: "refusing", reason };
@@ -169,19 +181,19 @@ function isSameSight(before: Reading<MemberStatus>, now: Reading<MemberStatus>):
   return before.kind === "value" && now.kind === "value" && before.value.storeSeenAt === now.value.storeSeenAt;
 }
 
-/** A member whose Patroni answers. */
+/** A member whose Patroni REST API responds. */
 export type Answering = PatroniMember & { readonly standing: Extract<Standing, { readonly status: MemberStatus }> };
 
 export function answering({ members }: PatroniSnapshot): readonly Answering[] {
   return members.filter((member): member is Answering => "status" in member.standing);
 }
 
-/** As the store says, or any member of itself. */
+/** Returns true if the DCS or any member reports that Patroni is paused. */
 export function isPaused(snapshot: PatroniSnapshot): boolean {
   return snapshot.view?.isPaused === true || answering(snapshot).some(({ standing }) => standing.status.isPaused);
 }
 
-/** Members of which it cannot be told whether they take writes. */
+/** Lists the members for which it is unknown whether they accept writes. */
 export function undetermined({ members }: PatroniSnapshot): readonly PatroniMember[] {
   return members.filter(({ takesWrites: tells }) => tells === null);
 }
@@ -190,12 +202,15 @@ export function writers({ members }: PatroniSnapshot): readonly PatroniMember[] 
   return members.filter(({ takesWrites: tells }) => tells === true);
 }
 
-/** Who holds the leader key, as each member that answers tells; each name once. */
+/** Lists the distinct leader names that the responding members report. */
 export function namedLeaders({ members }: PatroniSnapshot): readonly (string | null)[] {
   return [...new Set(members.flatMap(({ cluster }) => (cluster.kind === "value" ? [leaderIn(cluster.value)] : [])))];
 }
 
-/** The one that all who answer name and that takes writes, nobody else doing so; null where that cannot be said. */
+/**
+ * Returns the leader if all responding members agree on it and it is the only server that accepts writes. Otherwise
+ * returns null.
+ */
 export function soleLeader(snapshot: PatroniSnapshot): Answering | null {
   const named = namedLeaders(snapshot);
   const taking = writers(snapshot);
@@ -209,7 +224,7 @@ export function soleLeader(snapshot: PatroniSnapshot): Answering | null {
     : null;
 }
 
-/** Of a cluster that follows one elsewhere: the member that all who answer name, and that feeds the others; null where that cannot be said. */
+/** Returns the leader of a standby cluster if all responding members agree on it. Otherwise returns null. */
 export function standbyLeader(snapshot: PatroniSnapshot): Answering | null {
   const [leader, ...others] = answering(snapshot).filter(({ standing }) => standing.kind === "standby-leader");
   const named = namedLeaders(snapshot);
@@ -217,17 +232,18 @@ export function standbyLeader(snapshot: PatroniSnapshot): Answering | null {
 }
 
 /**
- * Whether a standby leader streams from elsewhere, by whoever tells; null where nobody does. `in archive recovery` proves nothing: Patroni says
- * so of every server that does not stream and has a restore_command, whether there is anything in the archive or not.
+ * Returns whether the member streams WAL from an upstream server, or null if no source reports it. `in archive
+ * recovery` proves nothing: Patroni reports it for every non-streaming server that has a restore_command, even if the
+ * archive is empty.
  */
 export function receivesFromElsewhere({ status, server, postmaster }: PatroniMember): boolean | null {
   if (status.kind === "value" && status.value.replicationState === "streaming") return true;
-  // A login that may not see the receiver sees no timeline either, so that a missing one says nothing.
+  // A role that cannot see the WAL receiver gets no timeline either, so a missing timeline proves nothing.
   if (server.kind === "value" && server.value.timeline !== null) return true;
   return postmaster.kind === "value" && postmaster.value.kind === "running" ? postmaster.value.isReceiving : null;
 }
 
-/** Of its PostgreSQL; null where its host shows none. */
+/** Returns the PID of the member's postmaster, or null if none was found on the host. */
 export function serverPid({ postmaster }: PatroniMember): number | null {
   return postmaster.kind === "value" && postmaster.value.kind === "running" ? postmaster.value.pid : null;
 }
@@ -236,60 +252,73 @@ export function memberIn(snapshot: PatroniSnapshot, name: string): PatroniMember
   return snapshot.members.find(({ member }) => member === name) ?? null;
 }
 
-/** The inventory's name of a member by its name in the cluster. */
+/** Converts a Patroni member name to the member's name in the inventory. */
 export function memberNamed(snapshot: PatroniSnapshot, name: string): string {
   return snapshot.members.find((member) => member.name === name)?.member ?? name;
 }
 
-/** PostgreSQL's own word where it can be asked, else what its Patroni says, which for a replica may be the leader's own timeline. */
+/**
+ * Returns the member's timeline, from PostgreSQL if possible and otherwise from Patroni. For a replica, Patroni may
+ * report the leader's timeline instead.
+ */
 export function timelineOf({ server, status, listed }: PatroniMember): number | null {
   if (server.kind === "value" && server.value.timeline !== null) return server.value.timeline;
   const listedTimeline = listed?.timeline ?? null;
   return status.kind === "value" ? (status.value.timeline ?? listedTimeline) : listedTimeline;
 }
 
-/** Where a member's log ends, as Patroni compares members: for a replica what it received or replayed, whichever is further (3.0). */
+/**
+ * Returns the WAL position that Patroni 3.0 uses to compare members. For a replica, it is the greater of the received
+ * and replayed positions.
+ */
 export function walPosition({ writtenBytes, receivedBytes, replayedBytes }: MemberStatus): number | null {
   if (writtenBytes !== null) return writtenBytes;
-  // Right after a start nothing was received yet, and that is told as 0.
+  // Right after startup nothing has been received yet, and Patroni reports the received position as 0.
   return receivedBytes === null && replayedBytes === null ? null : Math.max(receivedBytes ?? 0, replayedBytes ?? 0);
 }
 
-/** What a replica received and did not replay yet: old reads, and the time a promotion takes. */
+/** Returns how much WAL a replica has received but not replayed. A backlog makes reads stale and promotion slower. */
 export function notReplayedBytes({ receivedBytes, replayedBytes }: MemberStatus): number | null {
   return receivedBytes === null || replayedBytes === null ? null : Math.max(0, receivedBytes - replayedBytes);
 }
 
 /**
- * How far a replica is behind, as Patroni judges it before a promotion: by what was received, not by what was replayed. By what both
- * say of themselves, which is fresher than the list. Where the whole cluster follows another one, by what its standby leader has.
+ * Returns a replica's lag as Patroni measures it before a promotion, from received WAL and not from replayed WAL. The
+ * positions come from each member's own status, which is fresher than the DCS. In a standby cluster, lag is measured
+ * against the standby leader.
  */
 export function lagBytes(snapshot: PatroniSnapshot, member: PatroniMember): number | null {
   const leader = soleLeader(snapshot) ?? standbyLeader(snapshot);
   if (member.standing.kind !== "replica" || leader === null) return null;
   const own = walPosition(member.standing.status);
   const its = walPosition(leader.standing.status);
-  // The leader was read a moment earlier or later; a replica cannot be ahead of it.
+  // The leader and the replica are read at slightly different times, so the difference can be negative.
   return own === null || its === null ? null : Math.max(0, its - own);
 }
 
-/** Streams, as the members list their receivers: from the leader, or as a cascading replica from another one. */
+/** Returns whether any member lists this member as streaming from it, which includes cascading replication. */
 export function streams(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
   return answering(snapshot).some((other) => streamsFrom(other, member));
 }
 
-/** It receives from somebody, and somebody is there that could not be asked whom it feeds: not kept here, or its Patroni does not answer. */
+/**
+ * Returns true if the member is streaming and its source may be a member that is unmonitored or whose Patroni does not
+ * respond.
+ */
 export function mayStreamFromUnseen(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
   const asked = new Set(answering(snapshot).map(({ name }) => name));
   return receivesFromElsewhere(member) === true && (snapshot.view?.members ?? []).some(({ name }) => !asked.has(name));
 }
 
-/** Its data are being copied or restored. A second copy into the same directory can destroy both. */
+/**
+ * Returns true while the member's data is being copied or restored. A second copy into the same directory can corrupt
+ * both.
+ */
 export function isBeingCreated({ standing }: PatroniMember): boolean {
   return standing.kind === "serverless" && /^(?:creating replica|running custom bootstrap)/.test(standing.status.state);
 }
 
-/** Without another one between them. */
+/** Returns true if the member streams directly from `sender`. */
 export function streamsFrom(sender: Answering, { name, standing }: PatroniMember): boolean {
   return (
     standing.kind === "replica" &&

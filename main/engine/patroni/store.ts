@@ -1,18 +1,19 @@
 import { isLoopback } from "../shared/loopback";
 import { soleLeader, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
-/** The store as those tell who could be asked for it. */
+/** Summarizes the DCS health checks of all members that were able to run one. */
 export function storeSaid(snapshot: PatroniSnapshot): {
   readonly asked: number;
   readonly lost: number;
   readonly isLost: boolean;
 } {
   const told = snapshot.members.filter((one) => one.site.settings.storeHost !== "" && isWitness(one));
-  // Each is asked at the first address it knows. Where that is one for all, its silence is not the store's: Patroni goes on to the next.
+  // Each host checks a single DCS endpoint. If all hosts check the same one, its failure does not mean that the DCS is
+  // down, because Patroni tries the next endpoint.
   const isOneAddress =
     new Set(told.map(addressOfStore)).size === 1 && told.every(({ store }) => store.kind !== "value");
   const lost = told.filter(({ store }) => isStoreGone(store)).length;
-  // One slow response proves nothing if the other members could not be asked.
+  // A single timeout proves nothing if the other members could not run the check.
   const isOneTimeout = told.length === 1 && snapshot.members.length > 1 && told.every(({ store }) => isTimeout(store));
   return {
     asked: told.length,
@@ -25,7 +26,10 @@ export function storeSaid(snapshot: PatroniSnapshot): {
   };
 }
 
-/** A host counts as reachable until SSH gives up on it. If it answered nothing in this poll, its timeout says nothing about the store. */
+/**
+ * Returns whether the member's DCS check is meaningful. A host counts as reachable until SSH gives up, so if its
+ * liveness probe also timed out, the host may be at fault and not the DCS.
+ */
 export function isWitness({ store, liveness, reachability }: PatroniMember): boolean {
   return reachability.state === "reachable" && isSaid(store) && !(isTimeout(store) && isTimeout(liveness));
 }
@@ -39,7 +43,10 @@ function addressOfStore({ node, site }: PatroniMember): string {
   return `${isLoopback(storeHost) ? node : storeHost}:${storePort}`;
 }
 
-/** A store that cannot be reached from its host, or does not answer there, counts as one that is lost to Patroni too. */
+/**
+ * Returns whether the DCS check produced a result. A connection failure or timeout counts, because Patroni on that host
+ * would fail in the same way.
+ */
 function isSaid(store: PatroniMember["store"]): boolean {
   return (
     store.kind === "value" ||
@@ -48,7 +55,7 @@ function isSaid(store: PatroniMember["store"]): boolean {
   );
 }
 
-/** To Patroni on that host: it does not answer there, or has no majority. */
+/** Returns true if the DCS is unavailable to Patroni on that host, because it does not respond or has no quorum. */
 export function isStoreGone(store: PatroniMember["store"]): boolean {
   return isSaid(store) && (store.kind !== "value" || store.value === "no-majority");
 }

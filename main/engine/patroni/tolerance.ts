@@ -4,12 +4,13 @@ import { candidatesOf, countConfirming } from "./candidates";
 import { soleLeader, undetermined, type PatroniSnapshot } from "./snapshot";
 import { storeSaid } from "./store";
 
-/** What may still fail: counted on members that Patroni would promote now, not on those that are configured. */
+/** Computes how many failures the cluster can tolerate, counting only the members that Patroni would promote now. */
 export function patroniTolerance(snapshot: PatroniSnapshot): readonly Tolerance[] {
   const leader = soleLeader(snapshot);
   const evidence = snapshot.members.flatMap(({ status, cluster }) => [status.evidence.id, cluster.evidence.id]);
   const candidates = leader === null ? null : candidatesOf(snapshot).length;
-  // Nobody is promoted by itself while Patroni is paused, nor without a store; in failsafe mode the leader then steps down with any loss.
+  // There is no automatic failover while Patroni is paused or the DCS is down. In failsafe mode with the DCS down,
+  // losing any member also demotes the leader.
   const isHeld = snapshot.view?.isPaused === true || storeSaid(snapshot).isLost;
   const tolerates = isHeld ? 0 : candidates;
   const service: Tolerance = {
@@ -22,7 +23,7 @@ export function patroniTolerance(snapshot: PatroniSnapshot): readonly Tolerance[
   };
   const store: Tolerance = {
     object: sentence("patroni/tolerance.store", { kind: snapshot.members[0]?.site.settings.storeKind ?? "" }),
-    // Its own cluster, where it is kept, says how many of its members may fail.
+    // The fault tolerance of the DCS is shown on the DCS's own cluster, if that is monitored.
     needs: 1,
     has: null,
     tolerates: null,

@@ -1,10 +1,10 @@
 import type { VersionSupport } from "../shared/versions";
 import type { PatroniSnapshot } from "./snapshot";
 
-/** These start or stop a process and call no REST endpoint. */
+/** These actions only start or stop a process and call no REST endpoint. */
 const versionIndependent = ["patroni/restart-patroni", "patroni/fence-old-leader", "patroni/end-second-primary"];
 
-/** Patroni itself writes recovery.conf for PostgreSQL 10 and 11, so those can be recovered here. */
+/** The supported versions. Recovery works on PostgreSQL 10 and 11 too, because Patroni writes recovery.conf itself. */
 export const patroniVersions: VersionSupport<PatroniSnapshot> = {
   products: {
     Patroni: { reads: ["2", "4"], recovers: ["2", "4"] },

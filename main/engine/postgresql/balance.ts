@@ -6,7 +6,7 @@ import { shareOut } from "../shared/shares";
 import { activityFigure } from "./members";
 import type { Server, ServersSnapshot } from "./snapshot";
 
-/** Replication gives every server the whole of the data, so only the work around it can be shared out; none of it is a must. */
+/** Every server holds all the data, so only the load can be distributed. An uneven distribution is not a fault. */
 export function postgresqlBalance({ servers }: ServersSnapshot): readonly Balance[] {
   return [
     shareOut("postgresql/balance.connections", "count", servers, (server) =>

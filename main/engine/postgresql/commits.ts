@@ -1,19 +1,25 @@
 import type { Replica, ServerState } from "./probes";
 
-/** Whom the commits of a primary wait for. */
+/** The synchronous standbys that a primary's commits wait for. */
 export interface WaitedFor {
-  /** `synchronous_standby_names` */
+  /** The value of `synchronous_standby_names`. */
   readonly wanted: string;
   readonly needs: number;
 }
 
-/** Null where commits end on the primary alone: no names are set, or synchronous_commit is off or local and no session asks for more. */
+/**
+ * Returns null if commits do not wait for a standby: `synchronous_standby_names` is empty, or synchronous_commit is off
+ * or local and no session is waiting.
+ */
 export function waitedFor({ synchronousStandbyNames: wanted, commitsAlone, activity }: ServerState): WaitedFor | null {
   const isAlone = commitsAlone && (activity?.commitWaitCount ?? 0) === 0;
   return wanted === "" || isAlone ? null : { wanted, needs: synchronousNeed(wanted) };
 }
 
-/** `FIRST 2 (a, b, c)`, `ANY 1 (a, b)`, `2 (a, b)` or a bare list, which means one. */
+/**
+ * Returns the number of required standbys in `FIRST 2 (a, b, c)`, `ANY 1 (a, b)` or `2 (a, b)`. A bare list requires
+ * one.
+ */
 export function synchronousNeed(names: string): number {
   const found = /^\s*(?:(?:first|any)\s+)?(\d+)\s*\(/i.exec(names);
   return found?.[1] === undefined ? 1 : Number(found[1]);

@@ -17,14 +17,17 @@ export function parseConnection(connection: string | null): ConnectionOptions {
 
 type Option = readonly [keyword: string, value: string];
 
-/** `host=10.0.0.5 port = 5432 user='re plicator'` */
+/** Parses the keyword form, such as `host=10.0.0.5 port = 5432 user='re plicator'`. */
 function parseKeywords(connection: string): readonly Option[] {
   return [...connection.matchAll(/(\w+)\s*=\s*(?:'((?:[^'\\]|\\.)*)'?|((?:[^\s\\]|\\.)*))/g)].map(
     ([, keyword = "", quoted, bare]) => [keyword, (quoted ?? bare ?? "").replace(/\\(.)/g, "$1")],
   );
 }
 
-/** `postgresql://user@a:5432,[::1]:5433/db?sslmode=require`. The URL class rejects the list of hosts. */
+/**
+ * Parses the URI form, such as `postgresql://user@a:5432,[::1]:5433/db?sslmode=require`. The URL class cannot be used
+ * because it rejects multiple hosts.
+ */
 function parseUri(uri: string): readonly Option[] {
   const [, user = "", servers = "", database = "", query = ""] =
     /^\w+:\/\/(?:([^:@/]*)(?::[^@/]*)?@)?([^/?]*)(?:\/([^?]*))?(?:\?(.*))?$/s.exec(uri) ?? [];
@@ -50,10 +53,16 @@ function quoteValue(value: string): string {
   return /^[A-Za-z0-9_.:/-]+$/.test(value) ? value : `'${value.replace(/['\\]/g, "\\$&")}'`;
 }
 
-/** `keyword = value` as libpq reads it, for an SQL literal: a quoted value or one up to a space, with backslash escapes. */
+/**
+ * Matches a libpq `keyword = value` pair, escaped for use in an SQL literal. The value is quoted or ends at a space,
+ * and may contain backslash escapes.
+ */
 const optionPattern = String.raw`(\w+)\s*=\s*('(?:[^'\\]|\\.)*'?|(?:[^\s\\]|\\.)*)`.replaceAll("'", "''");
 
-/** SQL for a connection string without its secrets. The server removes them, so a poll never carries one. */
+/**
+ * Builds an SQL expression that returns a connection string without its secrets. They are removed on the server, so
+ * they never appear in a poll result.
+ */
 export function selectWithoutSecrets(setting: string): string {
   return String.raw`CASE WHEN ${setting} ~ '^postgres(ql)?://' THEN regexp_replace(regexp_replace(${setting},
   '^(\w+://[^:@/]*):[^@/]*@', '\1@'), '([?&])(${secretKeywords})=[^&]*', '\1\2=', 'gi')
@@ -66,7 +75,10 @@ export function selectHasSecrets(setting: string): string {
   ELSE EXISTS (SELECT FROM regexp_matches(${setting}, '${optionPattern}', 'g') w(part) WHERE w.part[1] ~* '^(${secretKeywords})$') END)`;
 }
 
-/** Returns the secrets of `primary_conninfo` in keyword form, or null if it has none. For a step's secret input only, never for a probe. */
+/**
+ * SQL that returns the secrets in `primary_conninfo` in keyword form, or null if there are none. Use it only as a
+ * step's secret input, never in a probe.
+ */
 export const secretsStatement = String.raw`SELECT CASE WHEN c ~ '^postgres(ql)?://' THEN (
  SELECT string_agg(keyword || '=''' || regexp_replace((
    SELECT coalesce(convert_from(string_agg(CASE WHEN length(b[1]) = 3 THEN decode(substr(b[1], 2), 'hex') ELSE convert_to(b[1], 'UTF8') END,

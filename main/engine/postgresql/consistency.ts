@@ -17,7 +17,7 @@ export function postgresqlConsistency(snapshot: ServersSnapshot): Consistency {
     );
   return {
     witnesses: [
-      // A primary says itself, a standby whom it receives from.
+      // A primary reports itself, and a standby reports the server that it streams from.
       claim("primary", (state, server) => {
         if (!state.isInRecovery) return server.member;
         if (state.receiver === null) return whyNoReceiver(state);
@@ -86,7 +86,7 @@ function slotTable({ servers }: ServersSnapshot): FactTable {
   });
 }
 
-/** Until the disk is full or the slot is lost, whichever comes first. */
+/** Returns the time until the disk is full or the slot is invalidated, whichever comes first. */
 function timeLeft(server: Server, slot: Slot): number | Sentence | Figure {
   const until = diskFillerOf(server, slot)?.untilFullMs ?? msUntilLost(server, slot);
   if (until !== null) return until;

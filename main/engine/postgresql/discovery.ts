@@ -21,7 +21,8 @@ export const postgresqlDiscovery: Discovery = {
     const { node } = access;
     const { servers, closedSockets, refusals } = await findServers(access, ask);
     const processes = await ask.processes();
-    // A recovery would fight Patroni, which promotes and demotes by its leader key. Its clusters are found by its own engine.
+    // Skip servers that Patroni manages, because a recovery would conflict with Patroni's own promotions and demotions.
+    // The Patroni engine discovers them.
     const own = servers.filter(({ isKeptByPatroni }) => !isKeptByPatroni);
     const underPatroni = servers
       .filter(({ isKeptByPatroni }) => isKeptByPatroni)
@@ -100,7 +101,10 @@ function buildSettings(
   };
 }
 
-/** The variables that decide whether the server finds its libraries and its archive tools, and in which locale it starts. */
+/**
+ * Formats the environment variables that the server needs to find its libraries and archive tools and to start in the
+ * right locale.
+ */
 function formatEnvironment(environment: Readonly<Record<string, string>>): string {
   return Object.entries(environment)
     .map(([name, value]) => `${name}=${value}`)
@@ -131,10 +135,10 @@ function inspectServer(
   if (ask.given.user !== "" || socketDirectory === "") return identify(access, ask, settings, [overTcp]);
   const isInContainer = process?.container != null;
   const peerAccount = isInContainer || server.account !== readLoginAccount(access) ? settings.account : "";
-  // The official images name the superuser after POSTGRES_USER; initdb names it after the account.
+  // The official Docker images name the superuser after POSTGRES_USER, and initdb names it after the OS account.
   const superuser = isInContainer ? (process.environment?.["POSTGRES_USER"] ?? "postgres") : server.account;
   const users = [...new Set([superuser, "postgres"])];
-  // The login's own connection is tried first where it could work, because it needs no relay.
+  // Try a direct connection as the SSH account first, because it needs no relay through sudo.
   const direct = isInContainer || peerAccount === "" ? [] : [{ socketDirectory, user: "postgres", peerAccount: "" }];
   return identify(access, ask, settings, [
     ...direct,
@@ -143,7 +147,10 @@ function inspectServer(
   ]);
 }
 
-/** Without access to its files a server can still be monitored, if the login has a database role. It cannot be recovered. */
+/**
+ * Inspects a server whose files are unreadable. It can be monitored if the SSH account has a database role, but it
+ * cannot be recovered.
+ */
 function inspectClosedServer(
   access: NodeAccess,
   ask: DiscoveryAsk,
@@ -169,7 +176,9 @@ function inspectClosedServer(
   });
 }
 
-/** Before 11 the receiver has no `sender_host`, and before 12 `primary_conninfo` is no setting. */
+/**
+ * Before PostgreSQL 11, pg_stat_wal_receiver has no `sender_host`. Before 12, `primary_conninfo` is not in pg_settings.
+ */
 const identityStatement = `SELECT (SELECT system_identifier FROM pg_control_system()) AS system_identifier,
  (SELECT ${selectWithoutSecrets("c")} FROM coalesce((SELECT setting FROM pg_settings WHERE name = 'primary_conninfo'),
   (SELECT conninfo FROM pg_stat_wal_receiver)) c WHERE pg_is_in_recovery()) AS upstream,
@@ -178,7 +187,7 @@ const identityStatement = `SELECT (SELECT system_identifier FROM pg_control_syst
  (SELECT setting FROM pg_settings WHERE name = 'config_file') AS config_file,
  (SELECT setting FROM pg_settings WHERE name = 'data_directory') AS data_directory`;
 
-/** A logical subscriber is connected to a database, and is not part of the cluster. */
+/** Excludes logical subscribers, which connect to a specific database and are not cluster members. */
 const peersStatement = `SELECT r.application_name, host(r.client_addr) AS client_address
 FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) WHERE a.datid IS NULL`;
 
@@ -225,7 +234,10 @@ async function identify(
   return { members: [], peers: [], problems };
 }
 
-/** postmaster.pid names only the first listen address, often `localhost`, at which no standby could reach the server. */
+/**
+ * Chooses an address that standbys can reach. postmaster.pid contains only the first listen address, which is often
+ * `localhost`.
+ */
 function chooseHost(first: string, listenAddresses: string, { address }: DiscoveryAsk): string {
   if (!isLoopback(first)) return first;
   const listed = listenAddresses.split(",").map((one) => one.trim());
@@ -239,9 +251,9 @@ function listPeers(identity: Row, replicas: readonly Row[]): Discovered["peers"]
   const upstreams = configured.length > 1 ? configured.map((host) => [host]) : [[senderHost, ...configured]];
   const standbys = replicas.flatMap((row) => {
     const [name, address] = [row.textOrNull("application_name"), row.textOrNull("client_address")];
-    // These names are PostgreSQL's and Debian's defaults, and belong to no host.
+    // These are the default application names of PostgreSQL and Debian, and are not hostnames.
     const isDefault = name === null || /^walreceiver$|^pg_|\//.test(name);
-    // A connection from the same machine names no other host.
+    // A loopback connection does not identify another host.
     return [[isDefault ? null : name, address === null || isLoopback(address) ? null : address]];
   });
   return [...upstreams, ...standbys]

@@ -4,8 +4,9 @@ import type { DiscoveryAsk } from "../engine";
 import { isAccountRefused } from "../shared/postgresql-server/socket";
 
 /**
- * Finds postmasters by the pid file in their working directory. Their children share the directory and have other process IDs. In a
- * container the file holds the ID of the inner namespace, which is the last one on the NSpid line.
+ * Finds postmasters by the postmaster.pid file in their working directory. Child processes share that directory but
+ * have different PIDs. In a container, the file holds the PID in the inner namespace, which is the last value on the
+ * NSpid line.
  */
 const findScript = `
 for p in /proc/[0-9]*; do
@@ -36,7 +37,7 @@ export interface FoundServer {
   readonly binDirectory: string;
   readonly account: string;
   readonly logFile: string;
-  /** Patroni leaves a file of its own in the data directory. */
+  /** True if the data directory contains patroni.dynamic.json. */
   readonly isKeptByPatroni: boolean;
 }
 
@@ -48,9 +49,9 @@ export interface FoundSocket {
 
 interface Scan {
   readonly servers: readonly FoundServer[];
-  /** Accounts that could read the servers which this scan could not. */
+  /** The OS accounts needed to read the servers that this scan could not read. */
   readonly neededAccounts: readonly string[];
-  /** Listening sockets, which every account sees, even under `hidepid`. */
+  /** Listening sockets, which are visible to every account, even with `hidepid`. */
   readonly sockets: readonly FoundSocket[];
 }
 
@@ -89,7 +90,7 @@ export function parseScan(text: string): Scan {
         listenAddress,
         binDirectory: program.replace(/\/[^/]*$/, ""),
         account: listValues("account")[0] ?? "postgres",
-        // A pipe or a socket is no file to append to.
+        // Only a regular file can serve as the log file, not a pipe or a socket.
         logFile: output.startsWith("/") && !output.startsWith("/dev/") ? output : "",
         isKeptByPatroni: own.includes("patroni"),
       },
@@ -106,22 +107,23 @@ export function parseScan(text: string): Scan {
 }
 
 export interface HostServers {
-  /** `fileAccount` is the account through which a server's files were read; empty for the login's own. */
+  /** `fileAccount` is the OS account that was used to read a server's files. It is empty for the SSH account. */
   readonly servers: readonly (FoundServer & { readonly fileAccount: string })[];
   /** Sockets of servers whose files could not be read, one for each port. */
   readonly closedSockets: readonly FoundSocket[];
-  /** Accounts that the login could not become, with sudo's reason. */
+  /** The accounts that sudo refused to switch to, with the reason. */
   readonly refusals: readonly { readonly account: string; readonly reason: Sentence }[];
 }
 
 const limits = { deadlineMs: 15_000, maxBytes: 1 << 20 };
 
-/** Scans the host as the login, and then as each account whose servers the login may not read. */
+/** Scans the host as the SSH account, and then through sudo as the owner of each server that was unreadable. */
 export async function findServers(access: NodeAccess, ask: DiscoveryAsk): Promise<HostServers> {
   const first = parseScan((await access.run({ argv: ["/bin/sh", "-c", findScript] }, limits)).stdout);
   const servers = new Map(first.servers.map((server) => [server.pid, { ...server, fileAccount: "" }]));
   const accounts = new Set(first.neededAccounts);
-  // Under hidepid a container shows neither a process nor a socket here, but the shared process list has tried sudo.
+  // With hidepid, this scan sees neither a container's process nor its socket. The shared process list may, because it
+  // also tries sudo.
   if (
     (await ask.processes()).some(
       ({ name, pid, container }) => isPostgres(name) && container != null && !servers.has(pid),
@@ -129,7 +131,7 @@ export async function findServers(access: NodeAccess, ask: DiscoveryAsk): Promis
   )
     accounts.add("root");
   const refusals: HostServers["refusals"][number][] = [];
-  // Root comes last, so that a server is read with the least privilege that suffices.
+  // Try root last, so that each server is read with the least privilege necessary.
   for (const runAs of [...accounts].sort((one, other) => Number(one === "root") - Number(other === "root")))
     try {
       const scan = parseScan((await access.read(findScript, { ...limits, runAs })).stdout);

@@ -9,7 +9,10 @@ import { isStreamingFrom, solePrimary, type Server, type ServersSnapshot } from 
 import { followersOfClones } from "./strangers";
 import { hasNoPrimary } from "./tolerance";
 
-/** Nobody takes over by itself here: a person fails over, or a tool that is not known here. */
+/**
+ * Predicts the impact of losing each server. PostgreSQL has no built-in failover, so an operator or an external tool
+ * must promote a standby.
+ */
 export function postgresqlIfGone(snapshot: ServersSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const primary = solePrimary(snapshot);
   const standbys = rankStandbys(snapshot);
@@ -42,7 +45,10 @@ export function postgresqlIfGone(snapshot: ServersSnapshot, ended: ReadonlySet<s
     : [...ofPrimary, ...standbys.map(({ member }): IfGone => ({ member, level: "critical", outcome }))];
 }
 
-/** Nobody took over yet: who still could. */
+/**
+ * Predicts the impact of losing a standby while there is no primary, based on whether another standby could still be
+ * promoted.
+ */
 function withoutPrimary({ member }: Server, standbys: readonly Server[]): IfGone {
   const heir = standbys.find((one) => one.member !== member);
   return heir === undefined
@@ -50,7 +56,10 @@ function withoutPrimary({ member }: Server, standbys: readonly Server[]): IfGone
     : { member, level: "ok", outcome: sentence("postgresql/gone.still", { heir: heir.member }) };
 }
 
-/** Whether commits wait for every standby that is left; null where they wait for some, and it is not told here for which. */
+/**
+ * Returns whether commits need every remaining standby. Returns null if they need only some, and it is unknown which
+ * ones.
+ */
 function areAllNeeded(snapshot: ServersSnapshot, endedCount: number): boolean | null {
   const primary = solePrimary(snapshot);
   const awaited = primary === null ? null : waitedFor(primary.standing.state);
@@ -58,7 +67,7 @@ function areAllNeeded(snapshot: ServersSnapshot, endedCount: number): boolean | 
   if (primary?.replication.kind !== "value") return null;
   const streaming = primary.replication.value.filter(({ state }) => state === "streaming");
   const synchronous = streaming.filter(({ syncState }) => syncState !== "async").length;
-  // Of several that end together one is the member that is asked about.
+  // `endedCount` includes the member being assessed, so subtract only the others.
   if (synchronous - Math.max(0, endedCount - 1) > awaited.needs) return false;
   return synchronous === streaming.length ? true : null;
 }

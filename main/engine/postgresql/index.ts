@@ -33,7 +33,7 @@ import { postgresqlIfGone } from "./if-gone";
 import { postgresqlVersions } from "./versions";
 import { postgresqlTolerance } from "./tolerance";
 
-/** PostgreSQL with streaming replication. */
+/** The engine for PostgreSQL with streaming replication. */
 export const postgresql = defineEngine(
   withClientRouting(postgresqlRouting, {
     id: "postgresql",
@@ -52,7 +52,7 @@ export const postgresql = defineEngine(
     logs: postgresqlLogs,
     recoveries: [
       switchover,
-      // Before the failover, which may lose what this does not.
+      // Listed before failover, because restarting the primary loses no data and a failover may.
       startPrimary,
       startStandby,
       failover,

@@ -4,11 +4,12 @@ import { inCommonForm, type postgresqlSettings } from "./settings";
 import { findHostDirectory, findHostPath } from "./tools";
 
 /**
- * With the usual log_line_prefix `%m [%p]`:
+ * Parses the timestamp of a log line with the default log_line_prefix `%m [%p]`:
  * ```
- * 2026-11-24 10:58:12.345 UTC [57] LOG:  database system is ready to accept connections
+ * 2026-11-24 10:58:12.345 UTC [57] LOG: database system is ready to accept connections
  * ```
- * The zone is that of `log_timezone`, by its short name (`CST`) or, where it has none, as a number (`+03`, `+0545`).
+ * The zone comes from `log_timezone`. It is an abbreviation (`CST`) or, if the zone has none, an offset (`+03`,
+ * `+0545`).
  */
 function timeOf(line: string): string | null {
   const [, day, time, zone] =
@@ -16,14 +17,14 @@ function timeOf(line: string): string | null {
   return day === undefined ? null : `${day}T${time ?? ""} ${zone ?? ""}`;
 }
 
-/** Message texts of PostgreSQL 15 to 18; translated servers are not understood. */
+/** Log sources and patterns for PostgreSQL 15 to 18. Only English log messages are recognized. */
 export const postgresqlLogs: EngineLogs<typeof postgresqlSettings> = {
   sources: (stored) => {
     const site = inCommonForm(stored);
     const { logFile, control } = site.settings;
     const file = logFile === "" ? null : findHostPath(site, logFile);
     return [
-      // With the logging collector what the server itself writes ends when that begins, and the file changes each day.
+      // With logging_collector on, output moves from stderr to rotating files. current_logfiles names the active one.
       { kind: "listed", list: `${findHostDirectory(site)}/current_logfiles`, word: "stderr" },
       ...(file === null ? [] : [{ kind: "file", path: file } as const]),
       ...controlLogSources(control),

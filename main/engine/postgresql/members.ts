@@ -8,7 +8,7 @@ import { hitRatio } from "../shared/postgresql-server/blocks";
 import type { Activity, ServerState } from "./probes";
 import { solePrimary, whyNoReceiver, type Server, type ServersSnapshot } from "./snapshot";
 
-/** One entry a server, with the figures of the members table; second addresses of one come last. */
+/** Builds one row per server, with the metrics for the members table. Aliases of a server come last. */
 export function postgresqlMembers(snapshot: ServersSnapshot): readonly EngineMember[] {
   const servers = snapshot.servers.map((server) => ({
     member: server.member,
@@ -103,14 +103,17 @@ export function activityFigure(
   );
 }
 
-/** Behind the one primary, by what that primary has written; without one there is nothing to be behind of. */
+/**
+ * Returns the standby's replay lag behind the primary's write position. The lag is unknown unless there is exactly one
+ * primary.
+ */
 export function lagBytes(server: Server, snapshot: ServersSnapshot): Figure {
   const written = solePrimary(snapshot)?.standing.state.writeBytes ?? null;
   return figureOf(server.state, "bytes", (state) => {
     if (!state.isInRecovery) return nothing(sentence("postgresql/is-the-primary"));
     if (written === null) return sentence("postgresql/no-primary-to-compare");
     if (state.replayBytes === null) return sentence("postgresql/nothing-replayed");
-    // The primary was read a moment earlier or later; a standby cannot be ahead of it.
+    // The primary and the standby are read at slightly different times, so the difference can be negative.
     return Math.max(0, written - state.replayBytes);
   });
 }
@@ -121,7 +124,7 @@ export function lagTime(server: Server): Figure {
   return figureOf(server.replay, "duration", ({ lagMs }) => lagMs ?? sentence("postgresql/lag-time-unknown"));
 }
 
-// 180004 is 18.4; 90624 was 9.6.24.
+// Formats server_version_num: 180004 becomes 18.4, and 90624 becomes 9.6.24.
 function versionText(number: number): string {
   return number >= 100_000
     ? `${Math.floor(number / 10_000)}.${number % 10_000}`

@@ -4,54 +4,66 @@ import { NotThere, ParseError } from "../../probe/probe";
 import { quote } from "../../ssh/quote";
 import { processAgeMs, uptimeScript } from "../shared/process-liveness";
 
-/** Whether a postmaster runs on the data directory, by the host's own word, whatever the server answers. */
+/**
+ * Whether a postmaster is running on the data directory. It is read from the host's files and processes, so it does not
+ * depend on the server responding.
+ */
 export type Liveness =
   | (OnDisk & {
       readonly kind: "not-running";
-      /** The slot its postgresql.auto.conf tells it to use; null where that tells none. */
+      /** The `primary_slot_name` in postgresql.auto.conf, or null if it is not set. */
       readonly slotName: string | null;
-      /** Slots it keeps itself, as its directory names them. */
+      /** The server's own replication slots, from its pg_replslot directory. */
       readonly keptSlots: readonly string[];
     })
   | (OnDisk & {
       readonly kind: "running";
       readonly pid: number;
       readonly isStopped: boolean;
-      /** Null where the host tells no age. */
+      /** The age of the process, or null if it could not be determined. */
       readonly ageMs: number | null;
     });
 
 const startLocks = ["masked", "recovery.conf", "own"] as const;
 
-/** A unit that is masked, or a recovery.conf, beside which a server of 12 or newer refuses to start; `own`: one that a failover made. */
+/**
+ * Something that prevents a server from starting: a masked systemd unit, or a recovery.conf file, which PostgreSQL 12
+ * and newer refuse to start with. `own` is a recovery.conf that Evenkeel wrote during a failover.
+ */
 export type StartLock = (typeof startLocks)[number];
 
-/** How the recovery.conf of a failover begins. */
+/** The prefix of a recovery.conf that Evenkeel wrote during a failover. */
 export const ownLock = "# Evenkeel:";
 
 interface OnDisk {
-  /** The first line of its standby.signal; null where there is no such file. Before 12 a recovery.conf takes its place. */
+  /**
+   * The first line of standby.signal, or null if the file does not exist. Before PostgreSQL 12, recovery.conf is
+   * checked instead.
+   */
   readonly standbyMark: string | null;
-  /** From PG_VERSION, if that could be read. */
+  /** The major version from PG_VERSION, if the file is readable. */
   readonly majorVersion?: number;
-  /** The login may not look into the data directory: what is said of files in it is not known. */
+  /** True if the account cannot read the data directory, so the fields that come from its files are unreliable. */
   readonly isDirectoryClosed: boolean;
-  /** What keeps it from being started the next time. A recovery.conf in a directory that is closed is not seen. */
+  /** The locks that would prevent the next start. A recovery.conf in an unreadable directory is not detected. */
   readonly locks: readonly StartLock[];
-  /** Null where the login sees neither a file of Patroni's nor that no Patroni runs on the host. */
+  /**
+   * Whether Patroni manages the server. Null if the data directory is unreadable and Patroni may be running on the
+   * host.
+   */
   readonly isKeptByPatroni: boolean | null;
 }
 
 /**
- * Builtins only. `-ef` compares what two paths lead to, which proves that the process is this directory's postmaster and not another that
- * got the number of a dead one; where the link may not be read the name decides, towards "running". A login that may not look into the
- * directory goes by the host's process table, where it may see all of it: there the postmaster names its directory, and no postmaster at
- * all proves that this one does not run. A shell drops the zero bytes between a process's words, so that /x/main-old begins like /x/main with
- * an option behind it: only a setting's name and its equals sign tell. There too no file says that Patroni keeps the server: a postmaster that
- * was started as only Patroni does tells it, and a host on which no Patroni runs that it does not. A process that has ended and whose parent
- * has not taken notice yet keeps its number and its name, and is none. The pid file alone proves no end: somebody may have removed it, and a
- * server that was moved into a container has another number there. So whoever runs in the directory under a postmaster's words is looked for;
- * sessions that outlive theirs say `postgres: …`.
+ * Builds a script that checks whether the postmaster is running, using only shell builtins. `-ef` confirms that the
+ * PID's working directory is the data directory, in case the PID was reused; if that link is unreadable, a process
+ * named postgres counts as running. Zombies do not count. A missing or stale pid file does not prove that the server is
+ * down, because the file may have been deleted or may hold a container's PID, so the script also searches for a
+ * postmaster in the directory, ignoring leftover `postgres: …` sessions. If the data directory is unreadable but all
+ * processes are visible, the script matches the postmaster's -D argument instead; having no postmaster at all proves
+ * that the server is down. The shell drops NUL bytes between arguments, so /x/main-old is distinguished from /x/main
+ * followed by an option only by the option's `name=` form. Without the directory, Patroni is detected from the
+ * arguments that it passes to the postmaster, and ruled out if no Patroni runs on the host.
  */
 export function livenessScript(dataDirectory: string, unitFile: string): string {
   return `d=${quote([dataDirectory])} unit=${quote([unitFile])}
@@ -95,20 +107,22 @@ ${uptimeScript}`;
 }
 
 /**
+ * Parses the output of `livenessScript`:
  * ```
  * running 57 (postgres) S 1 57 57 0 -1 4194304 …
  * standby host=10.0.0.5/port=5432/application_name=keel-1/slot_keel_1
  * uptime 812.90 1603.12
  * first 1 (systemd) S 0 1 1 0 -1 4194560 …
  * ```
- * The first line may be one of `absent` (no pid file or no postmaster), `stale` (its process is gone or another), `closed` (the login may
- * not look). `standby` is there where the directory has a standby.signal, after it, for one that does not run, the slot its settings name and those it keeps:
+ * The first line can also be `absent` (no pid file or no postmaster), `stale` (the PID has exited or was reused) or
+ * `closed` (permission denied). `standby` appears if standby.signal exists. A stopped server also lists the slot that
+ * it is configured to use and its own slots:
  * ```
- * slot  'slot_keel_1'
+ * slot 'slot_keel_1'
  * keeps slot_keel_2
  * ```
- * Then `shut` where the login may not look into the directory, and `patroni` where Patroni keeps the server; after `shut` nothing where that
- * cannot be told, and `no patroni` where none can. `recovery.conf`, `own` and `masked` are what keeps it from being started.
+ * `shut` means that the data directory is unreadable, and `patroni` that Patroni manages the server. After `shut`, `no
+ * patroni` rules Patroni out; with neither line it is unknown. `recovery.conf`, `own` and `masked` are start locks.
  */
 export function parseLiveness(text: string): Liveness {
   const [line = "", ...rest] = text.trim().split("\n");
@@ -129,7 +143,7 @@ export function parseLiveness(text: string): Liveness {
   if (line === "closed") throw new NotThere(sentence("postgresql/data-directory-closed"));
   const found = /^running (\d+) \(.*\) (\w) /.exec(line);
   if (found === null) throw new ParseError("whether the postmaster runs", line);
-  // T: stopped by a signal; it holds its port and answers nobody.
+  // State T means that the process was stopped by a signal. It still holds its port but does not respond.
   return {
     kind: "running",
     pid: countOf("process id", found[1]),
@@ -140,8 +154,8 @@ export function parseLiveness(text: string): Liveness {
 }
 
 /**
- * A promotion begins a timeline and writes its history file before anything else, and whoever follows the promoted one fetches that first. None
- * is ever removed. Builtins only.
+ * Builds a script that prints the latest timeline history file, using only shell builtins. A promoted server writes
+ * this file first, its standbys fetch it first, and it is never removed.
  */
 export function historyScript(dataDirectory: string): string {
   return `d=${quote([`${dataDirectory}/pg_wal`])} last=none
@@ -149,10 +163,8 @@ if [ -r "$d" ] && [ -x "$d" ]; then for f in "$d/"????????.history; do [ ! -e "$
 }
 
 /**
- * ```
- * history 0000000B.history
- * ```
- * The latest timeline that a server knows of; `none` on the first.
+ * Parses the latest timeline that a server knows of from output such as `history 0000000B.history`. `history none`
+ * means timeline 1.
  */
 export function parseHistory(text: string): number {
   if (text.trim() === "closed") throw new NotThere(sentence("postgresql/data-directory-closed"));
@@ -161,25 +173,25 @@ export function parseHistory(text: string): number {
   return found[2] === undefined ? 1 : Number.parseInt(found[2], 16);
 }
 
-/** Where the history of a server ends that does not run, by its control file. */
+/** The fields of pg_control that show where a stopped server's WAL ends. */
 export interface ControlFile {
   readonly systemIdentifier: string;
-  /** It was shut down in order as a primary, and has written all it had. */
+  /** True if the server was shut down cleanly as a primary, so all its data is on disk. */
   readonly isShutDown: boolean;
-  /** A server that was shut down has nothing behind this checkpoint. */
+  /** The position of the latest checkpoint. After a clean shutdown it is the last WAL record. */
   readonly checkpointBytes: number;
 }
 
 /**
- * The beginning of global/pg_control in words of eight bytes, the same from 11 to 18: system identifier, versions, state, time, latest
- * checkpoint. Read so because pg_controldata is not installed everywhere.
+ * Parses the start of global/pg_control directly, because pg_controldata is not always installed. The 8-byte words are
+ * the same in versions 11 to 18: system identifier, versions, state, time and latest checkpoint.
  * ```
  *  6b2414b1d6ac1217 000000002bd9aa51 0000000000000001
  *  000000006b2414c7 0000000005000028
  * ```
  */
 export function parseControlFile(text: string): ControlFile {
-  // od says on its other stream why it could not read.
+  // If the file is unreadable, od prints nothing to stdout and reports the error on stderr.
   if (text.trim() === "") throw new NotThere(sentence("postgresql/data-directory-closed"));
   const words = text.trim().split(/\s+/);
   const [identifier, , state, , checkpoint] = words;

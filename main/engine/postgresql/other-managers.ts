@@ -2,8 +2,9 @@ import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError, type Probe } from "../../probe/probe";
 
 /**
- * Processes that promote or start a PostgreSQL by themselves: repmgr, pg_auto_failover, Stolon, Pacemaker, Pgpool-II and EDB's, which is a Java
- * program. Builtins only. Patroni is told by what it leaves in the data directory, and refused.
+ * Finds other HA managers that can promote or start PostgreSQL: repmgr, pg_auto_failover, Stolon, Pacemaker, Pgpool-II
+ * and EDB Failover Manager (a Java program). The script uses only shell builtins. Patroni is detected separately, from
+ * its file in the data directory, and blocks all recoveries.
  */
 const script = `for p in /proc/[0-9]*; do name=; read -r name <"$p/comm"
  case $name in

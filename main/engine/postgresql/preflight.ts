@@ -52,7 +52,10 @@ export const postgresqlPreflight: PreflightSupport<ServersSnapshot> = {
   },
 };
 
-/** The primary's standbys lose their receivers. Those that were streaming have all of its WAL, so each of them is a candidate. */
+/**
+ * Simulates the standbys losing their connection to the primary. Those that were streaming are assumed to have all its
+ * WAL, so each is a candidate.
+ */
 function cutOffStandbys<S extends ServersSnapshot>(snapshot: S, now: S, primary: Server): S {
   const positions = now.servers.flatMap(({ state }) =>
     state.kind === "value"

@@ -33,20 +33,25 @@ import {
   type Liveness,
 } from "./on-disk";
 
-/** What the sessions of all accounts do. */
+/** Session statistics for all roles, from pg_stat_activity. */
 export interface Activity {
   readonly connectionCount: number;
-  /** Sessions that wait for a lock another one holds. */
+  /** The number of sessions that are waiting for a lock. */
   readonly lockWaitCount: number;
-  /** Commits that have waited for a synchronous standby for three seconds: shorter ones are the price of every commit. */
+  /**
+   * The number of commits that have waited more than three seconds for a synchronous standby. Shorter waits are normal.
+   */
   readonly commitWaitCount: number;
   readonly idleInTransactionCount: number;
   readonly oldestIdleInTransactionMs: number | null;
-  /** Age of the transaction of a client that was begun first; null where none is open. */
+  /** The age of the oldest open client transaction, or null if there is none. */
   readonly longestTransactionMs: number | null;
 }
 
-/** Byte positions in the write-ahead log, counted from 0/0. Beyond 2^53 they would lose precision; that is 8 PiB of WAL. */
+/**
+ * The server's state, read through SQL. WAL positions are byte offsets from 0/0, and are exact up to 2^53 (8 PiB of
+ * WAL).
+ */
 export interface ServerState extends Work {
   readonly isInRecovery: boolean;
   readonly versionNumber: number;
@@ -54,37 +59,52 @@ export interface ServerState extends Work {
   readonly systemIdentifier: string;
   /** Null on a standby that has no WAL receiver. */
   readonly timeline: number | null;
-  /** On a primary where it writes; null on a standby. */
+  /** The current WAL write position on a primary. Null on a standby. */
   readonly writeBytes: number | null;
   readonly receiveBytes: number | null;
   readonly replayBytes: number | null;
   readonly receiver: { readonly status: string; readonly senderHost: string; readonly senderPort: number } | null;
-  /** Age of the receiver's last message. Its status stays `streaming` until wal_receiver_timeout, even if the sender is gone. */
+  /**
+   * The time since the WAL receiver's last message. Its status stays `streaming` until wal_receiver_timeout, even if
+   * the sender is down.
+   */
   readonly receiverSilentMs: number | null;
   /** Settings that must not be lower on a standby than on its primary, by name. */
   readonly limits: Readonly<Record<string, number>>;
   readonly startedAt: number;
   readonly maxConnections: number;
-  /** Null for a login without pg_read_all_stats, which sees nothing of other accounts' sessions; nor of a receiver and of replicas. */
+  /**
+   * Null if the role lacks pg_read_all_stats. Such a role cannot see other roles' sessions, the WAL receiver or the
+   * replicas.
+   */
   readonly activity: Activity | null;
-  /** Blocks found in shared buffers, and asked of the operating system, since the statistics were last reset. */
+  /**
+   * The number of blocks found in shared buffers (hit) and requested from the operating system (read) since the last
+   * statistics reset.
+   */
   readonly hitBlocks: number | null;
   readonly readBlocks: number | null;
   readonly synchronousStandbyNames: string;
-  /** No commit waits for a standby, whatever the names say, unless its session asks for it (synchronous_commit). */
+  /**
+   * True if synchronous_commit is off or local, so commits do not wait for a standby unless a session overrides the
+   * setting.
+   */
   readonly commitsAlone: boolean;
-  /** The connection string to its primary without a password; null where the login may not see it. */
+  /** `primary_conninfo` without its password. Null if the role is not allowed to read it. */
   readonly primaryConnection: string | null;
-  /** The string holds a password, which no probe reads. */
+  /** True if `primary_conninfo` contains a password. Probes never read the password itself. */
   readonly primaryConnectionHasPassword: boolean;
   readonly primarySlotName: string;
-  /** It can take WAL from an archive (restore_command, from 12 on). */
+  /**
+   * True if restore_command is set, so the server can fetch WAL from an archive. Detected only on PostgreSQL 12 and
+   * newer.
+   */
   readonly hasArchive: boolean;
-  /** Checksums or wal_log_hints are on, one of which pg_rewind needs; null in recordings that predate it. */
+  /** True if data checksums or wal_log_hints are on; pg_rewind needs one of them. Null in older recordings. */
   readonly logsHints: boolean | null;
 }
 
-/** A standby needs each of these at least as high as its primary. */
+/** Each of these settings must be at least as high on a standby as on its primary. */
 const limitNames = [
   "max_connections",
   "max_worker_processes",
@@ -94,10 +114,11 @@ const limitNames = [
 ];
 
 /**
- * The timeline is not taken from pg_control_checkpoint(): that lags until the next checkpoint and names the old timeline
- * right after a promotion (15 and 18). A primary tells it in the name of the file it writes, a standby in its receiver.
- * Before 12 `primary_conninfo` is no setting, so the receiver's copy is used; before 11 the receiver has no `sender_host`.
- * To a login without pg_read_all_stats pg_stat_activity gives nulls, which would count as nobody: it gets no row of them here.
+ * Queries the server's state. The timeline comes from the current WAL file name on a primary and from the WAL receiver
+ * on a standby. pg_control_checkpoint() is not used, because it reports the old timeline until the first checkpoint
+ * after a promotion (seen on 15 and 18). Before 12, `primary_conninfo` is not in pg_settings, so the receiver's copy is
+ * used. Before 11, the receiver has no `sender_host`. For a role without pg_read_all_stats, the session counts are null
+ * instead of a misleading zero.
  */
 const stateStatement = `SELECT pg_is_in_recovery() AS in_recovery,
  current_setting('server_version_num') AS version_number, current_setting('cluster_name') AS name,
@@ -167,7 +188,7 @@ export function parseState(text: string): ServerState {
     readBlocks: row.numberOrNull("read_blocks"),
     ...workIn(row),
     synchronousStandbyNames: row.text("synchronous_standby_names"),
-    // Recordings that are older do not tell.
+    // Older recordings lack this column.
     commitsAlone: row.has("commits_alone") && row.flag("commits_alone"),
     primaryConnection: row.textOrNull("primary_connection"),
     primaryConnectionHasPassword: row.textOrNull("has_password") === "t",
@@ -177,7 +198,7 @@ export function parseState(text: string): ServerState {
   };
 }
 
-/** For columns that older recordings lack. */
+/** Reads a column that older recordings may lack. */
 function readOptional(row: Row, column: string): number | null {
   return row.has(column) ? row.numberOrNull(column) : null;
 }
@@ -206,23 +227,31 @@ function receiverOf(row: Row): ServerState["receiver"] {
   };
 }
 
-/** How a standby replays what it receives; null throughout on a primary. */
+/** The state of WAL replay on a standby. It does not apply to a primary. */
 export interface Replay {
   readonly isPaused: boolean | null;
-  /** A setting that ends its recovery at some place, as `recovery_target_time`; null for none. Resumed there, it becomes a primary. */
+  /**
+   * The name of the recovery target setting in use, such as `recovery_target_time`, or null. Resuming replay at the
+   * target promotes the standby.
+   */
   readonly target: string | null;
-  /** By how much it is told to stay behind (recovery_min_apply_delay). Before 12 SQL does not show it, and no delay is excused. */
+  /**
+   * The configured recovery_min_apply_delay. Before PostgreSQL 12 it is not visible through SQL and is treated as 0.
+   */
   readonly delayMs: number;
   /**
-   * Age of the last replayed transaction while there is more to replay, on the clock of whom it receives from; null where it has no receiver,
-   * or has replayed no transaction yet.
+   * The age of the last replayed transaction while WAL remains to be replayed, measured on the sender's clock. Null if
+   * there is no WAL receiver or no transaction has been replayed yet.
    */
   readonly lagMs: number | null;
-  /** When it last received anything, WAL or a sign of life, on its own clock: good to be compared with itself. */
+  /**
+   * When the standby last received WAL or a keepalive. The time is on the standby's clock, so compare it only with
+   * earlier values of this field.
+   */
   readonly heardAt: number | null;
 }
 
-/** What the two clocks differ by is told by each message: when it was sent, by the one, and when it was received, by the other. */
+/** The query corrects for clock skew by using the send and receipt times of the last replication message. */
 const replayStatement = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,
  (SELECT setting FROM pg_settings WHERE name = 'recovery_min_apply_delay') AS delay_ms,
  (SELECT min(name) FROM pg_settings WHERE setting <> '' AND name ~ '^recovery_target(_lsn|_name|_time|_xid)?$') AS target,
@@ -239,7 +268,7 @@ export function parseReplay(text: string): Replay {
   const lagMs = row.numberOrNull("lag_ms");
   return {
     isPaused: row.textOrNull("paused") === null ? null : row.flag("paused"),
-    // Recordings that are older do not tell.
+    // Older recordings lack this column.
     target: row.has("target") ? row.textOrNull("target") : null,
     delayMs: row.numberOrNull("delay_ms") ?? 0,
     lagMs: lagMs === null ? null : Math.max(0, lagMs),
@@ -252,12 +281,12 @@ export interface Replica {
   readonly clientAddress: string | null;
   readonly state: string;
   readonly syncState: string;
-  /** A logical subscriber, which is no standby. */
+  /** True for a logical replication subscriber, which is not a standby. */
   readonly isLogical: boolean;
-  /** How far it is behind in bytes: what was not yet flushed there, and not yet replayed. */
+  /** The bytes of WAL that the replica has not yet flushed and not yet replayed. */
   readonly flushLagBytes: number | null;
   readonly replayLagBytes: number | null;
-  /** PostgreSQL's own measure; null while nothing is written. */
+  /** The replay_lag from pg_stat_replication. Null while the primary is idle. */
   readonly replayLagMs: number | null;
 }
 
@@ -281,7 +310,7 @@ export function parseReplication(text: string): readonly Replica[] {
   }));
 }
 
-/** Walks the data directory on the server's side, so it is asked rarely. */
+/** This query scans the data directory on the server, so it runs infrequently. */
 const sizesStatement = "SELECT sum(pg_database_size(oid)) AS bytes FROM pg_database";
 
 const sizesEveryMs = 60_000;
@@ -301,13 +330,13 @@ export interface PostgresqlProbes extends ServerProbes, Readonly<Record<string, 
   readonly replication: Probe<readonly Replica[]>;
   readonly sizes: Probe<{ readonly databaseBytes: number }>;
   readonly replay: Probe<Replay>;
-  /** What its host is reached at now: an address may move from one host to another. */
+  /** The host's current IP addresses. A virtual IP can move between hosts. */
   readonly addresses: Probe<readonly string[]>;
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<ProcessActivity>;
   readonly keeper: Probe<Keeper>;
   readonly controlFile: Probe<ControlFile>;
-  /** The latest timeline that it knows of, its own or that of whom it followed. */
+  /** The latest timeline for which the server has a history file, written by itself or fetched from its upstream. */
   readonly latestTimeline: Probe<number>;
   readonly walTimeline: Probe<number>;
   readonly storedSettings: Probe<StoredSettings>;
@@ -318,7 +347,7 @@ export interface PostgresqlProbes extends ServerProbes, Readonly<Record<string, 
   readonly missingPrograms: Probe<readonly string[]>;
   /** Databases that have unlogged tables. */
   readonly unlogged: Probe<readonly string[]>;
-  /** Tools that may promote a server by themselves. */
+  /** Other HA managers on the host that may promote a server automatically. */
   readonly managers: Probe<readonly string[]>;
 }
 
@@ -333,7 +362,8 @@ export function postgresqlProbes(asKept: PostgresqlSite): PostgresqlProbes {
     `${dataDirectory}/postgresql.auto.conf`,
   ];
   const service = controlOf(control);
-  // Where `systemctl mask` puts its link; that of `--runtime` is gone with the next boot and is not looked for.
+  // The path where `systemctl mask` creates its link. A `--runtime` mask is ignored because it does not survive a
+  // reboot.
   const unitFile = service?.kind === "systemd" ? `/etc/systemd/system/${service.unit}` : "/nowhere";
   const login = loginOf(site);
   const sql = askedBy(login);

@@ -6,7 +6,7 @@ import { serverIn } from "./recovery/judges";
 import { slotsOfOthers } from "./recovery/other-slots";
 import { receivedBytes, solePrimary, upstreamOf, type Server, type ServersSnapshot } from "./snapshot";
 
-/** What the failover behind the button would say if the primary had just died, and the `ended` servers with it. */
+/** Predicts the result of a manual failover if the primary and the `ended` servers failed now. */
 export function failoverForetold(
   snapshot: ServersSnapshot,
   primary: Server,
@@ -19,7 +19,7 @@ export function failoverForetold(
     const notes = objections.length > 0 ? [...objections] : targets.flatMap((one) => one.objections.slice(0, 1));
     return { level: "watch", outcome: sentence("postgresql/gone.refused"), notes };
   }
-  // What it has received is not lost, replayed or not.
+  // WAL that the candidate has received is safe even if it has not been replayed yet.
   const [written, received] = [solePrimary(snapshot)?.standing.state.writeBytes ?? null, receivedBytes(heir)];
   const lossBytes = written === null || received === null ? null : Math.max(0, written - received);
   const isRisky = failover.plan(then, heir.member).risk === "R3";
@@ -35,7 +35,7 @@ export function failoverForetold(
   };
 }
 
-/** Their processes are gone, and who received from them receives no more. */
+/** Simulates a snapshot in which the given servers are stopped and their standbys no longer stream. */
 function without(snapshot: ServersSnapshot, gone: ReadonlySet<string>): ServersSnapshot {
   const servers = snapshot.servers.map((server): Server => {
     const { standing, member } = server;

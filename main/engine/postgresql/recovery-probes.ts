@@ -14,12 +14,12 @@ export const rewindFunctions = [
 export const rewindRolesStatement = `SELECT rolname AS name FROM pg_roles WHERE rolcanlogin AND (rolreplication OR rolsuper)
 ${rewindFunctions.map((signature) => ` AND has_function_privilege(oid, '${signature}', 'EXECUTE')`).join("\n")}`;
 
-/** Tablespaces outside the data directory. */
+/** Lists the tablespaces that are outside the data directory. */
 export const tablespacesStatement = `SELECT spcname AS name FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%' ORDER BY 1`;
 
 /**
- * Databases with unlogged relations. `pg_class` would show only the database of the session, so this looks for init forks, which standbys
- * have too.
+ * Lists the databases that have unlogged relations. `pg_class` covers only the current database, so the query looks for
+ * init forks, which also exist on standbys.
  */
 export const unloggedStatement = String.raw`SELECT datname AS name FROM pg_database d WHERE EXISTS (
  SELECT FROM (SELECT 'base' UNION ALL
@@ -31,7 +31,10 @@ export function parseNames(text: string): readonly string[] {
   return parseRows("a list of names", text).map((row) => row.text("name"));
 }
 
-/** True if no other host can log in as this user: it has no password, and every network rule of pg_hba.conf needs one. Superusers only. */
+/**
+ * Checks whether this role cannot log in from other hosts, because it has no password and every network rule in
+ * pg_hba.conf requires one. The query needs a superuser.
+ */
 export const localOnlyStatement = `SELECT rolpassword IS NULL AND NOT EXISTS (SELECT FROM pg_hba_file_rules WHERE type <> 'local'
  AND auth_method NOT IN ('md5', 'scram-sha-256', 'password', 'reject') AND address NOT IN ('127.0.0.1', '::1', 'localhost')) AS local_only
 FROM pg_authid WHERE rolname = current_user`;
@@ -42,14 +45,17 @@ export function parseLocalOnly(text: string): boolean {
   return row.flag("local_only");
 }
 
-/** Builtins only. A container's programs cannot be seen while it is stopped, so its directory is null. */
+/**
+ * Builds a script that checks for pg_rewind and pg_basebackup, using only shell builtins. Pass null for a container,
+ * whose programs cannot be checked while it is stopped.
+ */
 export function buildMissingProgramsScript(binDirectory: string | null): string {
   if (binDirectory === null) return "echo container";
   return `d=${quote([binDirectory])}
 if [ -x "$d" ]; then for name in pg_rewind pg_basebackup; do [ -e "$d/$name" ] || echo "missing $name"; done; echo end; else echo closed; fi`;
 }
 
-/** `missing pg_rewind`, then `end`. */
+/** Parses lines such as `missing pg_rewind`, followed by `end`. */
 export function parseMissingPrograms(text: string): readonly string[] {
   const lines = text.trim().split("\n");
   if (lines[0] === "container" || lines[0] === "closed") throw new NotThere(sentence("postgresql/programs-not-seen"));

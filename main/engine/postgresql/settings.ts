@@ -5,41 +5,50 @@ import { buildContainerSocketTarget, buildSocketTarget } from "../shared/postgre
 import { controlOf } from "../shared/service-control";
 import { tlsOf, tlsSettings } from "../shared/tls";
 
-/** The control of a server that nobody keeps: it is started and stopped by its own pg_ctl. */
+/** The `control` value for a server without a service manager, which is started and stopped with pg_ctl. */
 export const byHand = "pg_ctl";
 
-/** What is known of one server; discovery fills it in. */
+/** The settings of one server. Discovery fills them in. */
 export const postgresqlSettings = {
-  /** The address other servers reach it at. */
+  /** The address at which other servers connect to this server. */
   host: { kind: "text", default: null },
-  /** What else its host is reached at, parted by commas. */
+  /** The host's other addresses, separated by commas. */
   otherAddresses: { kind: "text", default: "" },
   port: { kind: "number", default: 5432 },
-  /** Where its Unix socket is; empty when it is reached over TCP. */
+  /** The directory of the Unix socket. Empty to connect over TCP. */
   socketDirectory: { kind: "text", default: "" },
-  /** The port in the socket's name, if a container publishes the server under another one; 0 otherwise. */
+  /** The port in the socket's file name, if a container publishes the server on a different port. Otherwise 0. */
   socketPort: { kind: "number", default: 0 },
-  /** As the server sees it, like all paths here. */
+  /**
+   * The data directory. All paths in these settings are as the server sees them, which is inside its container if it
+   * has one.
+   */
   dataDirectory: { kind: "text", default: null },
-  /** Where its postgresql.conf is, when not in the data directory; empty where that is not known. */
+  /** The path of postgresql.conf, which may be outside the data directory. Empty if unknown. */
   configFile: { kind: "text", default: "" },
-  /** Where pg_ctl is. */
+  /** The directory that contains pg_ctl. */
   binDirectory: { kind: "text", default: null },
-  /** The account the server runs as. */
+  /** The OS account that the server runs as. */
   account: { kind: "text", default: "postgres" },
-  /** What starts and stops it, such as `systemd:postgresql@15-main.service`; `pg_ctl` where nobody keeps it. */
+  /**
+   * The service that starts and stops the server, such as `systemd:postgresql@15-main.service`, or `pg_ctl` if there is
+   * no service manager.
+   */
   control: { kind: "text", default: byHand },
-  /** `NAME=value` pairs, separated by spaces, with which pg_ctl starts it. */
+  /** The environment for starting the server with pg_ctl, as space-separated `NAME=value` pairs. */
   environment: { kind: "text", default: "" },
-  /** Names of variables that its archive tool reads and that are not stored, because they may hold credentials. */
+  /**
+   * The names of the environment variables that the WAL archive tool uses. Their values are not stored, because they
+   * may be credentials.
+   */
   archiveVariables: { kind: "text", default: "" },
-  /** Where its output goes when pg_ctl starts it. */
+  /** The log file to use when pg_ctl starts the server. */
   logFile: { kind: "text", default: "" },
   user: { kind: "text", default: "postgres" },
   database: { kind: "text", default: "postgres" },
-  /** The account that opens the socket, for peer authentication; empty for the login's own. */
+  /** The OS account that opens the socket for peer authentication. Empty to use the SSH account. */
   peerAccount: { kind: "text", default: "" },
-  /** The account that reads the server's files, through sudo; empty for the login's own. */
+  /** The OS account that reads the server's files through sudo. Empty to use the SSH account. */
   fileAccount: { kind: "text", default: "" },
   ...tlsSettings,
 } as const satisfies SettingFields;
@@ -63,7 +72,7 @@ export function loginOf({ settings }: PostgresqlSite): PostgresLogin {
   return { target, user, database, ...(tls !== null && { tls }) };
 }
 
-/** Earlier versions kept the bare name of a systemd unit. */
+/** Adds the `systemd:` prefix to a `control` value from earlier versions, which stored only the unit name. */
 export function inCommonForm(site: PostgresqlSite): PostgresqlSite {
   const { control } = site.settings;
   if (control === byHand || controlOf(control) !== null) return site;

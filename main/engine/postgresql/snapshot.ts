@@ -16,7 +16,7 @@ import type { ControlFile, Liveness } from "./on-disk";
 import type { PostgresqlProbes, Replay, Replica, ServerState } from "./probes";
 import { inCommonForm, type PostgresqlSite, type postgresqlSettings } from "./settings";
 
-/** What a server is now. */
+/** A server's current role, or the reason why it is not serving. */
 export type Standing =
   | { readonly kind: "primary"; readonly state: ServerState }
   | { readonly kind: "standby"; readonly state: ServerState }
@@ -45,35 +45,39 @@ export interface Server extends SlotKeeper, Place {
   readonly isLocalOnlyUser: Reading<boolean>;
   readonly missingPrograms: Reading<readonly string[]>;
   readonly unlogged: Reading<readonly string[]>;
-  /** What the server reports now, or else what it reported last; null if it has not answered since Evenkeel started. */
+  /** The server's current state, or its last known state. Null if it has not responded since Evenkeel started. */
   readonly lastState: ServerState | null;
-  /** The state of the poll before this one; null if there was none. */
+  /** The server's state in the previous poll, or null if there was none. */
   readonly previousState: ServerState | null;
   readonly managers: Reading<readonly string[]>;
-  /** Members that have received something from it since the look before. */
+  /** The members that have received WAL or a keepalive from this server since the previous poll. */
   readonly receivers: readonly string[];
-  /** WAL written (primary) or received (standby) since the cycle before; null until there are two readings. */
+  /**
+   * The rate of WAL written (primary) or received (standby) since the previous poll. Null until there are two readings.
+   */
   readonly walBytesPerSecond: number | null;
   readonly blocks: Blocks | null;
   readonly stalledWriteCount: number;
   readonly keepsRestarting: boolean;
-  /** What it had received by the look before is not replayed yet. */
+  /** True if WAL that had been received by the previous poll has still not been replayed. */
   readonly replayStoodStill: boolean;
-  /** Commits that hung in this look and in the one before; null until there are two that tell. */
+  /**
+   * The number of commits that were blocked in both this poll and the previous one. Null until there are two readings.
+   */
   readonly hungCommits: number | null;
 }
 
-/** What a server is reached at. */
+/** The addresses at which a server can be reached. */
 interface Place {
-  /** As it is kept, under each address that it is kept under. */
+  /** The server's inventory entries, one for each address under which it was added. */
   readonly sites: readonly PostgresqlSite[];
   readonly addresses: Reading<readonly string[]>;
 }
 
 export interface ServersSnapshot {
-  /** Each once, however many addresses it is kept under. */
+  /** The distinct servers. A server that was added under several addresses appears once. */
   readonly servers: readonly Server[];
-  /** Members that are another one's server under a second address, with that one's name. */
+  /** Inventory members that are a second address of another member's server. `of` names that member. */
   readonly aliases: readonly { readonly member: string; readonly node: string; readonly of: string }[];
 }
 
@@ -104,8 +108,9 @@ export function snapshotServers(members: readonly Readings[]): ServersSnapshot {
 }
 
 /**
- * By what it is and never by where it was reached, for a server may have several addresses: one data directory, one start of one process.
- * The start alone tells two servers apart, but for those that a script started in the same millisecond.
+ * Returns whether two members are the same server. A server can have several addresses, so this compares the system
+ * identifier, data directory, start time and PID. The start time alone is not enough, because a script can start two
+ * servers in the same millisecond.
  */
 function isSameServer(one: Readings, other: Readings): boolean {
   if (one === other) return true;
@@ -124,7 +129,7 @@ function pidIn({ readings: { liveness } }: Readings): number | null {
   return liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : null;
 }
 
-/** Whom a standby has heard from since the look before, WAL or a sign of life. */
+/** Finds the member from which a standby has received WAL or a keepalive since the previous poll. */
 function receivingFrom(
   { site, readings, previous }: Readings,
   places: readonly (Place & { readonly member: string })[],
@@ -182,7 +187,7 @@ function standingOf(
   return notServing("postgresql", member, state.reason, witnesses);
 }
 
-/** What it had received by the look before is not replayed yet. */
+/** Returns true if WAL that had been received by the previous poll has still not been replayed. */
 function hasStoodStill(before: Reading<ServerState>, now: Reading<ServerState>): boolean {
   if (before.kind !== "value" || now.kind !== "value") return false;
   const [had, replayed] = [before.value.receiveBytes, now.value.replayBytes];
@@ -208,11 +213,11 @@ function walRate(before: Reading<ServerState>, now: Reading<ServerState>): numbe
   const seconds = (now.evidence.takenAt - before.evidence.takenAt) / 1000;
   const from = before.value.writeBytes ?? before.value.receiveBytes;
   const to = now.value.writeBytes ?? now.value.receiveBytes;
-  // A position that steps back is another history, not negative traffic.
+  // A position that moves backwards means a different WAL history, so no rate can be computed.
   return from === null || to === null || seconds <= 0 || to < from ? null : (to - from) / seconds;
 }
 
-/** Why a standby shows no receiver: to a login that does not see the sessions of others it is hidden. */
+/** Explains why a standby shows no WAL receiver: it has none, or the role lacks the privilege to see it. */
 export function whyNoReceiver({ activity }: ServerState): Sentence {
   return sentence(activity === null ? "postgresql/sessions-not-seen" : "postgresql/no-receiver");
 }
@@ -233,7 +238,10 @@ export function standbysOf({
   );
 }
 
-/** It serves those who are connected, and nobody else: its files show whether it is a standby. */
+/**
+ * Returns true for a primary that has reached its connection limit. It cannot be queried, so its role comes from its
+ * files.
+ */
 export function isFullPrimary({ state, liveness }: Server): boolean {
   return (
     isOutOfConnections(state) &&
@@ -243,7 +251,10 @@ export function isFullPrimary({ state, liveness }: Server): boolean {
   );
 }
 
-/** It says itself that it takes no connection yet, or no more, and no file of its makes it a standby: the primary is recovering or ending. */
+/**
+ * Returns true for a primary that is starting up or shutting down: it rejects connections for that reason and has no
+ * standby.signal.
+ */
 export function isPrimaryInRecovery({ standing, liveness }: Server): boolean {
   return (
     standing.kind === "refusing" &&
@@ -254,25 +265,29 @@ export function isPrimaryInRecovery({ standing, liveness }: Server): boolean {
   );
 }
 
-/** The one primary there is, or null when there is none or more than one. */
+/** Returns the primary, or null if there is none or more than one. */
 export function solePrimary(snapshot: ServersSnapshot): (Server & { standing: Standing & { kind: "primary" } }) | null {
   const primaries = primariesOf(snapshot);
   return primaries.length === 1 ? (primaries[0] ?? null) : null;
 }
 
-/** Log shipping: it is told of no primary, and takes WAL from an archive. How far it is behind is told all the same. */
+/**
+ * Returns true for a log-shipping standby, which has no `primary_conninfo` and restores WAL from an archive. Its lag is
+ * still reported.
+ */
 export function followsArchive({ primaryConnection, hasArchive }: ServerState): boolean {
   return primaryConnection === "" && hasArchive;
 }
 
-/** What its files say that it was started as. */
+/** Returns whether the server's files mark it as a standby. */
 export function wasStandby({ liveness }: Server): boolean {
   return liveness.kind === "value" && liveness.value.standbyMark !== null;
 }
 
 /**
- * Why the primary may be a server that is not kept here; null where it may not. None of these can have been it: they are standbys or were, and
- * one receives from elsewhere, or is gone and tells no more whom it followed.
+ * Returns evidence that the primary may be an unmonitored server, or null if there is none. This applies if all
+ * monitored servers are or were standbys, and one of them streams from an unknown server or is down, so that its
+ * upstream is unknown.
  */
 export function whyPrimaryElsewhere(snapshot: ServersSnapshot): Sentence | null {
   const { servers } = snapshot;
@@ -289,8 +304,9 @@ export function whyPrimaryElsewhere(snapshot: ServersSnapshot): Sentence | null 
 }
 
 /**
- * What a standby has is the further of the two: one that was started without its primary has received nothing since, and one that asked
- * for WAL since its start is said to have received up to the beginning of that segment, however far it has replayed.
+ * Returns the end of a standby's WAL, which is the greater of the received and replayed positions. After a restart, the
+ * received position is null until the standby connects, and can then be the start of a segment that was already partly
+ * replayed.
  */
 export function receivedBytes({ standing }: Server): number | null {
   if (standing.kind !== "standby") return null;
@@ -300,7 +316,7 @@ export function receivedBytes({ standing }: Server): number | null {
     : Math.max(receiveBytes, replayBytes);
 }
 
-/** Streaming, from this primary's timeline. */
+/** Returns whether the standby is streaming and has the primary's timeline and system identifier. */
 export function isStreamingFrom(standby: ServerState, primary: ServerState): boolean {
   return (
     standby.receiver?.status === "streaming" &&
@@ -309,7 +325,10 @@ export function isStreamingFrom(standby: ServerState, primary: ServerState): boo
   );
 }
 
-/** Seen not to, for to a login that does not see the sessions of others a receiver is hidden. */
+/**
+ * Returns true only if the standby is confirmed not to stream from the primary. A role without pg_read_all_stats cannot
+ * see the WAL receiver, so the result is then false.
+ */
 export function isLeftOutOf(standby: ServerState, primary: ServerState): boolean {
   return standby.activity !== null && !isStreamingFrom(standby, primary);
 }
@@ -328,8 +347,8 @@ function upstreamAddress({ receiver, primaryConnection }: ServerState): Address 
 }
 
 /**
- * Where an address is now counts first, for a virtual one moves from host to host. What was known of a host when the server was found counts
- * where it does not tell.
+ * Finds the server at an address. Current host addresses take priority, because a virtual IP moves between hosts.
+ * Addresses saved at discovery are the fallback.
  */
 function findAt<P extends Place>(places: readonly P[], { host, port }: Address): P | null {
   if (host === null) return null;
@@ -345,17 +364,22 @@ function findAt<P extends Place>(places: readonly P[], { host, port }: Address):
   );
 }
 
-/** The member a standby's connection string points at, or null when it names none that is known. Nobody receives from itself. */
+/**
+ * Returns the monitored server that a standby's connection string points at, or null if there is none. The standby
+ * itself is excluded.
+ */
 export function upstreamOf(state: ServerState, servers: readonly Server[]): Server | null {
   const others = servers.filter((server) => server.state.kind !== "value" || server.state.value !== state);
   const listed = listUpstreamAddresses(state).map((address) => findAt(others, address));
-  // From a list of hosts libpq takes the primary, so the entry that matters is the one that is or was no standby.
+  // With several hosts, libpq connects to the primary, so choose the entry that is not and was not a standby.
   const isOrWasPrimary = (server: Server | null): boolean =>
     server !== null && server.standing.kind !== "standby" && !wasStandby(server);
   return (listed.length === 1 ? listed[0] : listed.find(isOrWasPrimary)) ?? null;
 }
 
-/** The receiver's sender, or else each host in `primary_conninfo`. One port applies to all hosts. */
+/**
+ * Lists the WAL receiver's sender, or otherwise each host in `primary_conninfo`. A single port applies to all hosts.
+ */
 function listUpstreamAddresses(state: ServerState): readonly Address[] {
   const address = upstreamAddress(state);
   if (address.host?.includes(",") !== true) return [address];
@@ -365,18 +389,24 @@ function listUpstreamAddresses(state: ServerState): readonly Address[] {
     .map((host, at) => ({ host, port: Number(ports[ports.length === 1 ? 0 : at]) || 5432 }));
 }
 
-/** Who is at the address that a standby is set to follow now: another server, itself, or nobody that is known. */
+/**
+ * Returns the server that currently has the standby's upstream address. It can be the standby itself, or null if the
+ * address is unknown.
+ */
 export function whoIsFollowed(state: ServerState, servers: readonly Server[]): Server | null {
   return findAt(servers, upstreamAddress(state));
 }
 
-/** The same for people: an address where no member is known by it. */
+/** Returns the upstream's member name for display, or its address if it is not a monitored server. */
 export function upstreamName(state: ServerState, servers: readonly Server[]): string {
   const { host, port } = upstreamAddress(state);
   return upstreamOf(state, servers)?.member ?? (host === null ? "?" : `${host}:${port}`);
 }
 
-/** The slot a server is set to use, empty for none; null where neither it nor its files could tell. */
+/**
+ * Returns the slot that a server is configured to use. The result is empty if it uses none, and null if that is
+ * unknown.
+ */
 export function usedSlot({ standing, liveness }: Server): string | null {
   if (standing.kind === "primary") return "";
   if (standing.kind === "standby") return standing.state.primarySlotName;
@@ -384,8 +414,8 @@ export function usedSlot({ standing, liveness }: Server): string | null {
 }
 
 /**
- * A slot of a standby that nobody reads, nor is about to: it is left from the time when that was the primary. One that is kept in step with
- * the primary's (17 and newer) waits there for a failover.
+ * Returns true for an inactive slot on a standby that no other standby is configured to use, which is left over from
+ * when it was the primary. Synchronized failover slots (PostgreSQL 17 and newer) are excluded.
  */
 export function isLeftOver({ servers }: ServersSnapshot, standby: Server, slot: Slot): boolean {
   if (slot.isActive || slot.isSynced || slot.walStatus === null || slot.walStatus === "lost") return false;

@@ -16,8 +16,9 @@ export function findStandbyName(server: Server): string {
 }
 
 /**
- * The name for a server that becomes a standby. It keeps the name it has. A former primary may never have had one: it then takes the one
- * entry of the new primary's `synchronous_standby_names` that no other server uses, or else the entry that the new primary has vacated.
+ * Chooses the `application_name` for a server that becomes a standby. An existing name is kept. A former primary
+ * without one takes the only unused entry in the new primary's `synchronous_standby_names`, or otherwise the entry that
+ * the new primary used as a standby.
  */
 export function chooseStandbyName(server: Server, primary: Server, servers: readonly Server[]): string {
   const own = findApplicationName(server);
@@ -25,7 +26,7 @@ export function chooseStandbyName(server: Server, primary: Server, servers: read
   const setting = primary.state.kind === "value" ? primary.state.value.synchronousStandbyNames : "";
   const listed = [server.member, findStandbyName(server)].find((name) => isListedAsSynchronous(setting, name));
   if (listed !== undefined) return listed;
-  // A standby that was left out of the list stays out of it.
+  // A standby that is not in `synchronous_standby_names` keeps its name, so it stays asynchronous.
   if (server.standing.kind === "standby") return findStandbyName(server);
   if (server.liveness.kind === "value" && server.liveness.value.standbyMark !== null) return server.member;
   const listUnused = (others: readonly Server[]): readonly string[] =>

@@ -4,7 +4,7 @@ import { quote } from "../../ssh/quote";
 
 /** Replication settings from the configuration files, for a server that is stopped. Included files are not followed. */
 export interface StoredSettings {
-  /** From `primary_conninfo`; null if it names none. */
+  /** The `application_name` in `primary_conninfo`, or null if it is not set. */
   readonly applicationName: string | null;
   /** `wal_log_hints` is switched on in these files. */
   readonly logsHints: boolean;
@@ -14,7 +14,10 @@ export interface StoredSettings {
   readonly applyDelay: string | null;
 }
 
-/** Builtins only. Of `primary_conninfo` the script prints only the application name, because the rest may hold a password. */
+/**
+ * Builds a script that prints the replication settings, using only shell builtins. From `primary_conninfo` it prints
+ * only the application name, because the rest may contain a password.
+ */
 export function buildStoredSettingsScript(files: readonly string[]): string {
   return `seen=closed; for f in ${quote(files)}; do [ -r "$f" ] || continue; seen=end
  while read -r line || [ -n "$line" ]; do case $line in

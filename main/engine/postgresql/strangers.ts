@@ -2,12 +2,15 @@ import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { toldByMajority } from "../shared/told-by-most";
 import { receivedBytes, solePrimary, standbysOf, upstreamOf, type Server, type ServersSnapshot } from "./snapshot";
 
-/** What a server says of the database cluster it holds; null where it tells nothing. */
+/** Returns the server's system identifier, or null if the server could not be queried. */
 function identifierOf({ state }: Server): string | null {
   return state.kind === "value" ? state.value.systemIdentifier : null;
 }
 
-/** Servers that hold another database cluster than more than half of those that tell; null where no such half agrees. */
+/**
+ * Lists the servers whose system identifier differs from the majority of the responding servers. Returns null if there
+ * is no majority.
+ */
 export function strangersIn({ servers }: ServersSnapshot): readonly Server[] | null {
   const telling = servers.filter((server) => identifierOf(server) !== null);
   const most = toldByMajority(telling.map((server) => identifierOf(server) ?? ""));
@@ -15,8 +18,8 @@ export function strangersIn({ servers }: ServersSnapshot): readonly Server[] | n
 }
 
 /**
- * A primary that was created anew, or that came from elsewhere, has standbys that hold the only copy of the old data: nothing is made after
- * its model, and no stranger takes its place.
+ * Blocks using a server as a data source or promoting it unless it has the majority's system identifier. If the primary
+ * was reinitialized or replaced, the standbys hold the only copy of the old data.
  */
 export function objectionsToModel(snapshot: ServersSnapshot, server: Server): readonly Sentence[] {
   const strangers = strangersIn(snapshot);
@@ -25,7 +28,10 @@ export function objectionsToModel(snapshot: ServersSnapshot, server: Server): re
     : [sentence("postgresql/cluster-not-shown", { member: server.member })];
 }
 
-/** What holds another database cluster can neither stream from the primary nor be rewound to it. */
+/**
+ * Blocks an action if the server's system identifier differs from the primary's, because it can then neither stream nor
+ * be rewound.
+ */
 export function objectionsToHistory(primary: Server, server: Server): readonly Sentence[] {
   const [own, its] = [identifierOf(server), identifierOf(primary)];
   return own === null || its === null || own === its
@@ -33,12 +39,15 @@ export function objectionsToHistory(primary: Server, server: Server): readonly S
     : [sentence("postgresql/other-cluster", { member: server.member, primary: primary.member })];
 }
 
-/** More than a busy primary writes between the reading of one server and the next. */
+/**
+ * How far a standby may appear to be ahead of the primary. It is more than a busy primary writes between the readings
+ * of two servers.
+ */
 const aheadBytes = 64 << 20;
 
 /**
- * Standbys that have more than the one primary ever wrote, from a server that is not kept here: of a clone of it, which has its identifier and
- * timeline and writes on its own.
+ * Lists the standbys that stream from an unmonitored server and have more WAL than the primary ever wrote. Their source
+ * must be a writable clone of the primary, with the same identifier and timeline.
  */
 export function followersOfClones(snapshot: ServersSnapshot): readonly Server[] {
   const written = solePrimary(snapshot)?.standing.state.writeBytes ?? null;

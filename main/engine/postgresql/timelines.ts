@@ -1,6 +1,9 @@
 import type { Server } from "./snapshot";
 
-/** The newest timeline of which a server holds WAL: as it reports, from its files, or as last seen. Null if none of them is known. */
+/**
+ * Returns the newest timeline for which a server has WAL, from SQL, its WAL files or its last known state. Returns null
+ * if it is unknown.
+ */
 export function findTimeline({ state, walTimeline, lastState }: Server): number | null {
   if (state.kind === "value" && (!state.value.isInRecovery || state.value.receiver?.status === "streaming"))
     return state.value.timeline;

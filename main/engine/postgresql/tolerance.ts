@@ -5,7 +5,10 @@ import { followersOfClones } from "./strangers";
 import { mayBePrimary } from "./recovery/judges";
 import { isStreamingFrom, solePrimary, standbysOf, whyPrimaryElsewhere, type ServersSnapshot } from "./snapshot";
 
-/** What may still fail: counted on standbys proven to stream from this primary, not on those that are configured. */
+/**
+ * Computes how many failures the cluster can tolerate, counting only the standbys that are confirmed to stream from the
+ * primary.
+ */
 export function postgresqlTolerance(snapshot: ServersSnapshot): readonly Tolerance[] {
   const primary = solePrimary(snapshot);
   const evidence = snapshot.servers.map((server) => server.state.evidence.id);
@@ -35,12 +38,12 @@ export function postgresqlTolerance(snapshot: ServersSnapshot): readonly Toleran
   return [service, commits];
 }
 
-/** Every server was read, none is one, and none elsewhere may be. */
+/** Returns true if every server is confirmed not to be a primary and there is no sign of an unmonitored primary. */
 export function hasNoPrimary(snapshot: ServersSnapshot): boolean {
   return !snapshot.servers.some(mayBePrimary) && whyPrimaryElsewhere(snapshot) === null;
 }
 
-/** `has`: servers that are the primary or could become it now; null where that is not known. */
+/** `has` is the number of servers that are the primary or could be promoted now, or null if that is unknown. */
 function ofService(has: number | null, limitingDomain: string | null, evidence: Tolerance["evidence"]): Tolerance {
   const tolerates = has === null ? null : has - 1;
   return { object: sentence("postgresql/tolerance.service"), needs: 1, has, tolerates, limitingDomain, evidence };

@@ -12,12 +12,17 @@ export function buildTool({ settings }: PostgresqlSite, argv: Command["argv"], s
   return toolCommand(controlOf(settings.control), settings.account, argv, state);
 }
 
-/** Where the host has a file of the server; null for a file in a container that is on no volume. */
+/**
+ * Converts a path as the server sees it to the path on the host. Returns null for a container file that is not on a
+ * volume.
+ */
 export function findHostPath({ settings }: PostgresqlSite, path: string): string | null {
   return hostPath(controlOf(settings.control), path);
 }
 
-/** The data directory on the host. If a container keeps it on no volume, discovery has refused that server. */
+/**
+ * Returns the data directory's path on the host. Discovery rejects containers whose data directory is not on a volume.
+ */
 export function findHostDirectory(site: PostgresqlSite): string {
   return findHostPath(site, site.settings.dataDirectory) ?? "/nonexistent";
 }

@@ -1,7 +1,10 @@
 import type { VersionSupport } from "../shared/versions";
 import type { Server, ServersSnapshot } from "./snapshot";
 
-/** From the server, or from PG_VERSION if it is stopped; null if neither was read. */
+/**
+ * Returns the major version from the server, or from PG_VERSION if it is stopped. Returns null if neither could be
+ * read.
+ */
 export function findMajorVersion({ state, liveness }: Server): number | null {
   if (state.kind === "value") return Math.floor(state.value.versionNumber / 10_000);
   return liveness.kind === "value" ? (liveness.value.majorVersion ?? null) : null;
@@ -11,7 +14,10 @@ export function isOlderThan(server: Server, majorVersion: number): boolean {
   return (findMajorVersion(server) ?? majorVersion) < majorVersion;
 }
 
-/** These change no replication setting and write no file. Before 12 a standby is configured in recovery.conf, which Evenkeel does not edit. */
+/**
+ * These actions change no replication setting and write no file, so they also work before PostgreSQL 12. The others
+ * would need to edit recovery.conf, which Evenkeel does not do.
+ */
 const versionIndependent = [
   "start-primary",
   "start-standby",

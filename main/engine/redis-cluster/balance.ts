@@ -8,7 +8,7 @@ import { nameOf, nodeById, type ClusterNode, type ClusterSnapshot } from "./snap
 import { countSlots, type KnownNode } from "./topology";
 import type { RedisInfo } from "../../probe/parse/redis-info";
 
-/** redis-cli's own threshold: a master may own two per cent more than its share. */
+/** The same threshold as redis-cli uses: a master may own 2% more slots than an even share. */
 const slotTolerance = 1.02;
 const loadTolerance = 1.3;
 const workTolerance = 1.5;
@@ -18,11 +18,11 @@ export interface SlotMove {
   readonly from: string;
   readonly to: string;
   readonly count: number;
-  /** By the mean size of the giver's slots; a slot can be much larger. */
+  /** Estimated from the mean slot size on the source master. An individual slot can be much larger. */
   readonly bytes: number | null;
 }
 
-/** What is evened out: the slots themselves, or the bytes in them. */
+/** Whether a rebalance equalizes the number of slots or the size of the data. */
 export type Evened = "slots" | "bytes";
 
 export function redisClusterBalance(snapshot: ClusterSnapshot): readonly Balance[] {
@@ -56,7 +56,7 @@ interface Master {
   readonly node: ClusterNode | null;
 }
 
-/** All masters, also those that own nothing yet: they are where slots can go. */
+/** Lists the masters that have not failed, including those without slots, because they can receive slots. */
 function mastersOf(snapshot: ClusterSnapshot): readonly Master[] {
   return (snapshot.leading?.known ?? [])
     .filter(({ role, failure, flags }) => role === "master" && failure !== "agreed" && !flags.includes("handshake"))
@@ -78,7 +78,7 @@ function commandRate({ node }: Master): Figure {
   return node === null ? unwatched : rate(node, "per-second", ({ statistics }) => statistics.commands);
 }
 
-/** Masters with slots by host: a host that holds half of the votes takes the cluster with it. */
+/** Counts the slot-owning masters on each host. If a host with half of the votes fails, the whole cluster goes down. */
 function votesByHost(masters: readonly Master[]): Balance {
   const hosts = new Map<string, { count: number; evidence: string }>();
   for (const {
@@ -94,7 +94,10 @@ function votesByHost(masters: readonly Master[]): Balance {
   return shareOut("redis-cluster/balance.votesByHost", "count", votes, amountOf, { tolerance: loadTolerance });
 }
 
-/** The moves that even it out, or null where there is nothing to move or not everything is known. */
+/**
+ * Returns the slot moves that balance the masters. Returns null if there are fewer than two masters or a required size
+ * is unknown.
+ */
 export function movesFor(snapshot: ClusterSnapshot, evened: Evened): readonly SlotMove[] | null {
   const masters = mastersOf(snapshot);
   const measured = masters.map((master) => ({
@@ -133,7 +136,10 @@ export function movesFor(snapshot: ClusterSnapshot, evened: Evened): readonly Sl
   return moves;
 }
 
-/** Rounded down to its three leading binary digits: bytes differ from one look to the next, and the same plan is to come of both. */
+/**
+ * Rounds down to three significant bits. Data sizes change slightly between polls, and consecutive polls should produce
+ * the same plan.
+ */
 export function steady(amount: number): number {
   const step = 2 ** Math.max(0, Math.floor(Math.log2(amount)) - 2);
   return Math.floor(amount / step) * step;
@@ -178,5 +184,5 @@ function planFor(snapshot: ClusterSnapshot, evened: Evened): BalancePlan | null 
   };
 }
 
-/** What a rebalance is asked for: it concerns no single member. */
+/** The target of a rebalance action, which applies to all masters and not to one member. */
 export const wholeCluster = "all masters";

@@ -98,7 +98,10 @@ function replicaTable(snapshot: ClusterSnapshot): FactTable {
   });
 }
 
-/** Whether it copies the history that its master writes; after a failover one of the two ids is the earlier one. */
+/**
+ * Checks whether a replica has the same replication ID as its master. After a failover, the master's previous ID also
+ * matches.
+ */
 function historyOf(snapshot: ClusterSnapshot, node: ClusterNode): string | Sentence {
   const own = replicationOf(node);
   const master = node.own?.masterId == null ? null : nodeById(snapshot, node.own.masterId);
@@ -124,7 +127,7 @@ function openSlotTable(snapshot: ClusterSnapshot): FactTable {
   });
 }
 
-/** Who does not reach whom: the picture of a partition. */
+/** Lists which nodes each node reports as failing, which shows the shape of a network partition. */
 function accusationTable(snapshot: ClusterSnapshot): FactTable {
   return factTable({
     name: "redis-cluster/table.accusations",

@@ -14,7 +14,7 @@ import { parseNodes, type KnownNode } from "./topology";
 
 const nothing: Discovered = { members: [], peers: [], problems: [] };
 
-/** Every server of a host that is part of a cluster, and the other hosts its cluster knows. */
+/** Discovers the Redis Cluster nodes on a host, and the other hosts that belong to their cluster. */
 export const redisClusterDiscovery: Discovery = {
   processNames: redisProcessNames,
   look: async (access, ask) => {
@@ -48,12 +48,12 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, server: FoundServer
       problems,
     };
   } catch (error) {
-    // Any other Redis that refuses is spoken of by the engine of sentinels.
+    // Errors from Redis servers that are not in cluster mode are reported by the Sentinel engine's discovery.
     return isMarked ? { ...nothing, problems: [ask.reasonOf(error)] } : nothing;
   }
 }
 
-/** A cluster has no name of its own; the first of its nodes' names is one that all of them agree on. */
+/** Redis Cluster has no cluster name, so the lowest node ID, on which all nodes agree, identifies the cluster. */
 function keyOf(known: readonly KnownNode[]): string {
   return known.map(({ id }) => id).sort()[0] ?? "";
 }

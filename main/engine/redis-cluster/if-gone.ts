@@ -15,7 +15,10 @@ import {
   type Shard,
 } from "./snapshot";
 
-/** A master is replaced by a vote of the other masters, each shard by its own replicas. */
+/**
+ * Predicts the impact of losing each member. A failed master is replaced by one of its own replicas, elected by the
+ * other masters.
+ */
 export function redisClusterIfGone(snapshot: ClusterSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   if (snapshot.leading === null || isBlind(snapshot)) return [];
   const voting = snapshot.shards.filter(({ master }) => master.failure === "none");
@@ -47,7 +50,7 @@ function ofShard(
   };
   const slots = showRanges(master.ranges);
   const unvoted = { level: "critical", outcome: sentence("redis-cluster/gone.no-votes", { slots }) } as const;
-  // Who is not replaced costs its own slots alone, which says more than that nobody takes over.
+  // A master that is not replaced takes down only its own slots, so name them instead of using the generic message.
   return successionIfGone("redis-cluster", succession, hasVotes ? null : unvoted).map((one) =>
     one.outcome.code === "redis-cluster/gone.nobody"
       ? { ...one, outcome: sentence("redis-cluster/gone.slots", { slots }) }

@@ -25,7 +25,7 @@ import { redisClusterIfGone } from "./if-gone";
 import { redisClusterTolerance } from "./tolerance";
 import { declareVersions } from "../shared/redis-server/version";
 
-/** Redis Cluster, and Valkey's. */
+/** The engine for Redis Cluster and Valkey Cluster. */
 export const redisCluster = defineEngine({
   id: "redis-cluster",
   settings: redisClusterSettings,

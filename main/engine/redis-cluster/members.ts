@@ -8,7 +8,7 @@ import { lagBehind, lagTime, roleOf, workFigures } from "../shared/redis-server/
 import { nameOfId, nodeById, type ClusterNode, type ClusterSnapshot } from "./snapshot";
 import { countSlots } from "./topology";
 
-/** One entry a server, with the figures of the members table. */
+/** Returns one entry per server, with the metrics shown in the members table. */
 export function redisClusterMembers(snapshot: ClusterSnapshot): readonly EngineMember[] {
   return snapshot.nodes.map((node) => ({
     member: node.member,
@@ -43,7 +43,7 @@ function clusterFigures(snapshot: ClusterSnapshot, node: ClusterNode): readonly 
   ];
 }
 
-/** Behind what its master had written when that was read. */
+/** Returns how many bytes the replica is behind the last polled offset of its master. */
 export function lagBytes(snapshot: ClusterSnapshot, node: ClusterNode): Figure {
   return lagBehind("redis-cluster", node, node.own?.masterId == null ? null : nodeById(snapshot, node.own.masterId));
 }

@@ -38,7 +38,7 @@ export const redisClusterPreflight: PreflightSupport<ClusterSnapshot> = {
   },
 };
 
-/** The most advanced replica, which is the one that a failover would be allowed to promote. */
+/** Returns the most up-to-date replica, which is the one that a failover is allowed to promote. */
 function chooseCandidate({ nodes }: ClusterSnapshot, { master }: Shard): readonly string[] {
   return nodes
     .filter(({ own }) => own?.masterId === master.id)

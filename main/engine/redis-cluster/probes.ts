@@ -15,7 +15,7 @@ import {
 import type { RedisClusterSite } from "./settings";
 import { parseNodes, type KnownNode } from "./topology";
 
-/** The cluster's standing as one node sees it. */
+/** The cluster state that one node reports in CLUSTER INFO. */
 export interface ClusterState {
   readonly isOk: boolean;
   readonly assignedSlotCount: number;
@@ -23,7 +23,7 @@ export interface ClusterState {
   readonly suspectedSlotCount: number;
   readonly failedSlotCount: number;
   readonly knownNodeCount: number;
-  /** Masters with slots. */
+  /** The number of masters that own slots. */
   readonly size: number;
   readonly currentEpoch: number;
   readonly ownEpoch: number;
@@ -52,17 +52,20 @@ export function parseClusterState(text: string): ClusterState {
   };
 }
 
-/** Settings that recoveries and tolerance rest on. */
+/** The settings that recovery actions and fault tolerance calculations depend on. */
 export interface ClusterSettings {
-  /** After so long a silence a node is suspected; voters refuse a second failover of a shard within twice that. */
+  /**
+   * A node that does not respond for this long is flagged as suspect. Masters refuse to vote for a second failover of
+   * the same shard within twice this time.
+   */
   readonly nodeTimeoutMs: number;
-  /** A replica whose data are older than so many node timeouts does not take over; 0: it does, however old they are. */
+  /** A replica whose data is older than this many node timeouts does not fail over automatically. 0 means no limit. */
   readonly validityFactor: number;
 }
 
 export const standardValidityFactor = 10;
 
-/** `["cluster-node-timeout","15000","cluster-require-full-coverage","yes",…]` */
+/** Parses a reply such as `["cluster-node-timeout","15000","cluster-require-full-coverage","yes",…]`. */
 export function parseClusterSettings(text: string): ClusterSettings {
   const pairs = parsePairs("CONFIG GET cluster-*", text);
   const timeout = pairs.get("cluster-node-timeout");
@@ -85,7 +88,7 @@ export interface RedisClusterProbes extends ServerProbes, Readonly<Record<string
   readonly nodes: Probe<readonly KnownNode[]>;
   readonly state: Probe<ClusterState>;
   readonly settings: Probe<ClusterSettings>;
-  /** The connections of its replicas. */
+  /** The client connections of this node's replicas. */
   readonly replicas: Probe<readonly ToldClient[]>;
   readonly slowCalls: Probe<readonly SlowCall[]>;
   readonly replicasNeeded: Probe<number>;

@@ -1,10 +1,10 @@
 import type { SettingFields, Site } from "../engine";
 import { redisServerSettings } from "../shared/redis-server/settings";
 
-/** What is known of one server of the cluster; discovery fills it in. */
+/** The settings of one Redis Cluster server, filled in by discovery. */
 export const redisClusterSettings = {
   ...redisServerSettings,
-  /** The name the cluster knows it by while it cannot say itself. */
+  /** The cluster node ID, used while the server cannot report it. */
   nodeId: { kind: "text", default: null },
 } as const satisfies SettingFields;
 

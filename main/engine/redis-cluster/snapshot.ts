@@ -21,21 +21,21 @@ export interface ClusterNode extends RedisServer {
   readonly state: Reading<ClusterState>;
   readonly settings: Reading<ClusterSettings>;
   readonly replicas: Reading<readonly ToldClient[]>;
-  /** By its own word, else as it was found. */
+  /** The node ID that the server reports, or else the one saved by discovery. */
   readonly id: string;
-  /** Its line about itself; null where it does not answer. */
+  /** The node's own (`myself`) entry in CLUSTER NODES. Null if the node does not respond. */
   readonly own: KnownNode | null;
 }
 
 export interface ClusterSnapshot {
   readonly nodes: readonly ClusterNode[];
-  /** The view that the cluster's layout is taken from: one of the majority, see `leadingView`. Null when nobody answers. */
+  /** The reference view from which the cluster layout is taken; see `leadingView`. Null if no node responds. */
   readonly leading: {
     readonly node: ClusterNode;
     readonly known: readonly KnownNode[];
     readonly state: ClusterState;
   } | null;
-  /** Masters with slots, and who copies them, by the leading view. */
+  /** The slot-owning masters and their replicas, according to the reference view. */
   readonly shards: readonly Shard[];
 }
 
@@ -65,7 +65,10 @@ function nodeOf(told: Readings, all: readonly Readings[]): ClusterNode {
   };
 }
 
-/** Who has heard it since the look before: nodes it has answered, and replicas its writes reached. */
+/**
+ * Lists the members that have been in contact with this node since the previous poll: peers that received a pong from
+ * it, and replicas that received its data.
+ */
 function hearersOf(id: string, sinceMs: number | null, all: readonly Readings[]): readonly string[] {
   const heardAt = (nodes: Reading<readonly KnownNode[]> | undefined): number | null =>
     nodes?.kind === "value" ? (nodes.value.find((one) => one.id === id && !one.isMyself)?.heardAt ?? null) : null;
@@ -84,8 +87,9 @@ function hearersOf(id: string, sinceMs: number | null, all: readonly Readings[])
 type View = NonNullable<ClusterSnapshot["leading"]>;
 
 /**
- * What more than half of all members tell stands, whatever one of them says with a later epoch or better news. Where no such majority is seen
- * a node that says the cluster is well is nearer to the side that serves, and a later epoch to what counts now.
+ * Chooses the view to trust, avoiding nodes that most peers flag as failed. A slot layout reported by more than half of
+ * all members wins, even over a higher epoch or a healthier state. Otherwise prefer a node that reports
+ * `cluster_state:ok`, because it is probably in the serving partition, and then the higher epoch, which is more recent.
  */
 function leadingView(nodes: readonly ClusterNode[]): ClusterSnapshot["leading"] {
   const views = nodes.flatMap((node): readonly View[] =>
@@ -113,7 +117,10 @@ function ownersText(known: readonly KnownNode[]): string {
     .join("; ");
 }
 
-/** Held for failed by more of the others than take it for well. What it tells may be what was, before it hung or was cut off. */
+/**
+ * Returns true if most of the node's peers flag it as failed. Its own view may then date from before it hung or was
+ * partitioned.
+ */
 function isAccused({ id }: ClusterNode, views: readonly View[]): boolean {
   const said = views.flatMap(({ known }) => known.filter((one) => one.id === id && !one.isMyself));
   const accusers = said.filter(({ failure }) => failure === "agreed").length;
@@ -127,7 +134,7 @@ function shardsOf(known: readonly KnownNode[]): readonly Shard[] {
     .sort((one, other) => (one.master.ranges[0]?.from ?? 0) - (other.master.ranges[0]?.from ?? 0));
 }
 
-/** The member that a name of the cluster stands for, or null where the inventory has none. */
+/** Returns the member with this cluster node ID, or null if it is not in the inventory. */
 export function nodeById({ nodes }: ClusterSnapshot, id: string): ClusterNode | null {
   return nodes.find((node) => node.id === id) ?? null;
 }
@@ -136,19 +143,19 @@ export function nodeIn({ nodes }: ClusterSnapshot, member: string): ClusterNode 
   return nodes.find((node) => node.member === member) ?? null;
 }
 
-/** It answers, and knows none of the other nodes that the cluster has. */
+/** Returns true if the node responds but knows none of the cluster's other nodes. */
 export function isOutside({ leading }: ClusterSnapshot, { nodes }: ClusterNode): boolean {
   if (leading === null || nodes.kind !== "value") return false;
   const own = new Set(nodes.value.filter(({ isMyself }) => !isMyself).map(({ id }) => id));
   return leading.known.length > 1 && !leading.known.some(({ id }) => own.has(id));
 }
 
-/** The member's name, else the address the cluster knows. */
+/** Returns the member name, or the node's address if it is not in the inventory. */
 export function nameOf(snapshot: ClusterSnapshot, { id, host, port }: Pick<KnownNode, "id" | "host" | "port">): string {
   return nodeById(snapshot, id)?.member ?? placeOf({ id, host, port });
 }
 
-/** A node whose address the others have lost (`noaddr`) is known by the beginning of its id. */
+/** Formats the node's address. A node without an address (`noaddr`) is shown as the first 8 characters of its ID. */
 function placeOf({ id, host, port }: Pick<KnownNode, "id" | "host" | "port">): string {
   return host === "" ? id.slice(0, 8) : `${host}:${port}`;
 }
@@ -158,7 +165,10 @@ export function nameOfId(snapshot: ClusterSnapshot, id: string): string {
   return nodeById(snapshot, id)?.member ?? placeOf(known ?? { id, host: "", port: 0 });
 }
 
-/** Nodes that say of themselves that they are a master and own slots: the strongest claim there is. */
+/**
+ * Lists the nodes that report themselves as masters with slots. A node's own report is the strongest evidence of
+ * ownership.
+ */
 export function claimants({ nodes }: ClusterSnapshot): readonly (ClusterNode & { readonly own: KnownNode })[] {
   return nodes.filter(
     (node): node is ClusterNode & { own: KnownNode } => node.own?.role === "master" && node.own.ranges.length > 0,
@@ -169,7 +179,7 @@ export function isReplica(node: ClusterNode): boolean {
   return node.own?.role === "replica" && infoOf(node)?.replication?.role === "replica";
 }
 
-/** Slots that two or more nodes claim for themselves. */
+/** Finds the slots that two or more nodes claim. */
 export function contested(snapshot: ClusterSnapshot): readonly {
   readonly range: SlotRange;
   readonly by: readonly ClusterNode[];
@@ -183,7 +193,10 @@ export function contested(snapshot: ClusterSnapshot): readonly {
   );
 }
 
-/** Slots that nobody owns. A node that answers is believed about its own slots before the leading view is. */
+/**
+ * Finds the slots that have no owner. A responding node's report of its own slots takes precedence over the reference
+ * view.
+ */
 export function unowned(snapshot: ClusterSnapshot): readonly SlotRange[] {
   const owners = [
     ...snapshot.shards.map(({ master }) => nodeById(snapshot, master.id)?.own ?? master),
@@ -195,20 +208,23 @@ export function unowned(snapshot: ClusterSnapshot): readonly SlotRange[] {
   );
 }
 
-/** What a replica holds of its master's data. */
+/** How up to date a replica's copy of its master's data is. */
 export type HeldCopy =
   | { readonly kind: "current" }
   | { readonly kind: "old"; readonly ageMs: number }
-  /** Not once linked since it was started: it holds what its own files gave it, of any age. */
+  /**
+   * The replica has not connected to its master since it started, so it has only the data loaded from disk, which may
+   * be of any age.
+   */
   | { readonly kind: "never-linked"; readonly keyCount: number };
 
-/** Of `repl-ping-replica-period`, which Redis adds: its standard. */
+/** The default of `repl-ping-replica-period`, which Redis adds to the maximum data age. */
 const pingPeriodMs = 10_000;
 
 /**
- * By Redis's own measure (clusterHandleSlaveFailover), which FORCE and TAKEOVER do not ask for: a link that is down for longer than the
- * validity factor allows, beyond the node timeout in which the master was found to be gone, is too old to take over. Null where it is no
- * replica that answers.
+ * Applies the data age check of Redis's clusterHandleSlaveFailover, which FORCE and TAKEOVER skip. The data is too old
+ * if the link has been down for longer than the validity factor allows, plus the node timeout needed to detect the
+ * master's failure. Returns null if the node is not a responding replica.
  */
 export function heldCopy(snapshot: ClusterSnapshot, node: ClusterNode): HeldCopy | null {
   const info = infoOf(node);
@@ -222,22 +238,27 @@ export function heldCopy(snapshot: ClusterSnapshot, node: ClusterNode): HeldCopy
   return factor > 0 && ageMs > mostMs ? { kind: "old", ageMs } : { kind: "current" };
 }
 
-/** Started without data and never linked: there is nothing of its master's in it. */
+/** Returns true if the replica started without data and has never connected to its master. */
 export function holdsNothing(copy: HeldCopy | null): boolean {
   return copy?.kind === "never-linked" && copy.keyCount === 0;
 }
 
-/** A replica that could take over by itself. */
+/** Returns true if the replica could take over automatically. */
 export function isEligible(snapshot: ClusterSnapshot, replica: KnownNode): boolean {
   return isFit(snapshot, replica) && !isHeldOff(replica);
 }
 
-/** Told never to take over by itself (`cluster-replica-no-failover`); a person may still make it the master. */
+/**
+ * Returns true if automatic failover is disabled on the replica (`cluster-replica-no-failover`). An operator can still
+ * promote it manually.
+ */
 export function isHeldOff({ flags }: KnownNode): boolean {
   return flags.includes("nofailover");
 }
 
-/** It serves, and hears its master or did so until that was gone. */
+/**
+ * Returns true if the replica is serving and is connected to its master, or was connected until the master went down.
+ */
 export function isFit(snapshot: ClusterSnapshot, replica: KnownNode): boolean {
   const node = nodeById(snapshot, replica.id);
   const info = node === null ? null : infoOf(node);
@@ -251,23 +272,26 @@ export function isFit(snapshot: ClusterSnapshot, replica: KnownNode): boolean {
   );
 }
 
-/** A replica of which nothing is known here, and that the cluster did not agree is gone. */
+/** Returns true if Evenkeel has no information about the replica and the cluster has not flagged it as failed. */
 export function isUnknown(snapshot: ClusterSnapshot, { id, failure }: KnownNode): boolean {
   const node = nodeById(snapshot, id);
   return failure !== "agreed" && (node === null || isUndetermined(node));
 }
 
-/** Nodes that a majority of masters agreed are gone. */
+/** Lists the nodes that a majority of masters have flagged as failed. */
 export function agreedGone({ leading }: ClusterSnapshot): readonly KnownNode[] {
   return (leading?.known ?? []).filter(({ failure }) => failure === "agreed");
 }
 
-/** The leading view is one of a node that is cut off, and those who could tell better are not seen: it says nothing of the whole. */
+/**
+ * Returns true if there is no reference view, or it comes from a partitioned node while other nodes are unreachable.
+ * Such a view does not describe the whole cluster.
+ */
 export function isBlind({ leading, nodes }: ClusterSnapshot): boolean {
   return leading === null || (!leading.state.isOk && nodes.some(isUndetermined));
 }
 
-/** The node timeout as any node tells it; Redis's own standard where none may be asked. */
+/** Returns the highest node timeout that any node reports, or the Redis default if none could be read. */
 export function nodeTimeoutMs({ nodes }: ClusterSnapshot): number {
   const told = nodes.map(({ settings }) => (settings.kind === "value" ? settings.value.nodeTimeoutMs : 0));
   const most = Math.max(0, ...told);

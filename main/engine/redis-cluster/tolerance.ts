@@ -3,8 +3,9 @@ import { sentence } from "../../../contract/i18n/message";
 import { isBlind, isEligible, nameOf, nodeById, type ClusterSnapshot, type Shard } from "./snapshot";
 
 /**
- * What may still fail. Votes and replicas are counted as the cluster's own view and the servers' own words prove them; the least of all
- * shards counts, and a host that holds several members fails as one.
+ * Computes how many more failures the cluster can tolerate. Votes and replicas count only if the cluster view and the
+ * servers confirm them. The weakest shard determines the result, and members on the same host are assumed to fail
+ * together.
  */
 export function redisClusterTolerance(snapshot: ClusterSnapshot): readonly Tolerance[] {
   const { leading, shards } = snapshot;
@@ -55,7 +56,7 @@ function unknown(name: "votes" | "replicas" | "hosts", needs: number): Tolerance
   };
 }
 
-/** Members that hold a shard's data and could serve it: its master and the replicas that could take over. */
+/** Counts the members that could serve a shard: its master and the replicas eligible for failover. */
 function copies(snapshot: ClusterSnapshot, { master, replicas }: Shard): number {
   return Number(master.failure === "none") + replicas.filter((one) => isEligible(snapshot, one)).length;
 }
@@ -64,7 +65,7 @@ function hostOf(snapshot: ClusterSnapshot, id: string): string | null {
   return nodeById(snapshot, id)?.node ?? null;
 }
 
-/** The host with the most votes: losing it costs as many at once. */
+/** Returns the host that runs the most voting masters. */
 function largestHost(snapshot: ClusterSnapshot, voting: readonly Shard[]): string | null {
   const counts = new Map<string, number>();
   for (const { master } of voting) {
@@ -74,13 +75,13 @@ function largestHost(snapshot: ClusterSnapshot, voting: readonly Shard[]): strin
   return [...counts].sort(([one, many], [other, more]) => more - many || one.localeCompare(other))[0]?.[0] ?? null;
 }
 
-/** A host whose loss alone would cost the majority, or a shard with all of its copies; null when there is none. */
+/** Returns a host whose failure would cost the master majority or every copy of a shard, or null if there is none. */
 function fatalHost(snapshot: ClusterSnapshot, majority: number, voting: readonly Shard[]): string | null {
   const hosts = [...new Set(snapshot.nodes.map(({ node }) => node))].sort();
   return (
     hosts.find((host) => {
       const left = voting.filter(({ master }) => hostOf(snapshot, master.id) !== host).length;
-      // A shard whose master is there needs a vote of the others to get a new one.
+      // If a master runs on this host, replacing it requires a majority vote of the masters.
       const holdsMaster = left < voting.length;
       const losesShard = snapshot.shards.some(({ master, replicas }) => {
         const elsewhere = replicas.filter((one) => isEligible(snapshot, one) && hostOf(snapshot, one.id) !== host);

@@ -1,35 +1,41 @@
 import { wordsOf } from "../../probe/parse/redis-reply";
 import { ParseError } from "../../probe/probe";
 
-/** Slots, both ends included. */
+/** An inclusive range of hash slots. */
 export interface SlotRange {
   readonly from: number;
   readonly to: number;
 }
 
-/** A slot that is being moved, or whose move was left unfinished. */
+/** A slot whose migration is in progress or was left unfinished. */
 export interface OpenSlot {
   readonly slot: number;
   readonly direction: "migrating" | "importing";
-  /** The node at the other end of the move. */
+  /** The node at the other end of the migration. */
   readonly peerId: string;
 }
 
-/** One node as another one, or itself, knows it. */
+/** One entry of a node's CLUSTER NODES output, which describes a peer or the node itself. */
 export interface KnownNode {
   readonly id: string;
   readonly host: string;
   readonly port: number;
-  /** As the node announces it; empty where it announces none. */
+  /** The host name that the node announces, or an empty string. */
   readonly hostName: string;
   readonly isMyself: boolean;
   readonly role: "master" | "replica";
-  /** `fail?`: this view alone does not reach it. `fail`: a majority of masters agreed that it is gone. */
+  /**
+   * `suspected` is the `fail?` flag: the reporting node cannot reach this node. `agreed` is the `fail` flag: a majority
+   * of masters consider it down.
+   */
   readonly failure: "none" | "suspected" | "agreed";
   readonly flags: readonly string[];
   readonly masterId: string | null;
   readonly configEpoch: number;
-  /** When it last answered whoever tells this, in milliseconds by that one's clock; 0: never. */
+  /**
+   * When the reporting node last received a pong from this node, in milliseconds on the reporting node's clock. 0 means
+   * never.
+   */
   readonly heardAt: number;
   readonly isLinked: boolean;
   readonly ranges: readonly SlotRange[];
@@ -87,7 +93,7 @@ function nodeOf(line: string): KnownNode {
   };
 }
 
-/** `0-5460` or `100` */
+/** Parses a range such as `0-5460` or `100`. */
 function rangeOf(text: string, line: string): SlotRange {
   const found = /^(\d+)(?:-(\d+))?$/.exec(text);
   const from = Number(found?.[1]);
@@ -96,7 +102,7 @@ function rangeOf(text: string, line: string): SlotRange {
   return { from, to };
 }
 
-/** `[100->-f796969b…]` or `[100-<-c3d37cc6…]` */
+/** Parses a migrating slot, `[100->-f796969b…]`, or an importing slot, `[100-<-c3d37cc6…]`. */
 function openSlotOf(text: string, line: string): OpenSlot {
   const found = /^\[(\d+)-([<>])-([0-9a-f]{40})\]$/.exec(text);
   if (found === null) throw new ParseError(`the open slot ${text} in CLUSTER NODES`, line);
@@ -111,14 +117,17 @@ export function countSlots(ranges: readonly SlotRange[]): number {
   return ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0);
 }
 
-/** `0-5460, 7000` */
+/** Formats ranges as, for example, `0-5460, 7000`. */
 export function showRanges(ranges: readonly SlotRange[]): string {
   return ranges.map(({ from, to }) => (from === to ? String(from) : `${from}-${to}`)).join(", ");
 }
 
 export const allSlots: readonly SlotRange[] = [{ from: 0, to: slotCount - 1 }];
 
-/** What is left of the ranges without the slots that are taken. Every reading asks this, so it goes by ranges and not by slots. */
+/**
+ * Removes the `taken` slots from the ranges. This runs on every poll, so it works on ranges and not on individual
+ * slots.
+ */
 export function without(ranges: readonly SlotRange[], taken: readonly SlotRange[]): readonly SlotRange[] {
   return taken.reduce(
     (left, { from, to }) =>
@@ -132,7 +141,7 @@ export function without(ranges: readonly SlotRange[], taken: readonly SlotRange[
   );
 }
 
-/** The ranges of the slots that the test holds for, in order. */
+/** Returns the slots that satisfy the predicate, as sorted ranges. */
 export function rangesWhere(holds: (slot: number) => boolean): readonly SlotRange[] {
   const ranges: SlotRange[] = [];
   for (let slot = 0; slot < slotCount; slot += 1) {
@@ -144,7 +153,7 @@ export function rangesWhere(holds: (slot: number) => boolean): readonly SlotRang
   return ranges;
 }
 
-/** Who owns each slot by these ranges; later owners of the same slot are left out. */
+/** Returns the owner ID of each slot. If several owners list the same slot, the first one wins. */
 export function ownersOf(
   owners: readonly { readonly id: string; readonly ranges: readonly SlotRange[] }[],
 ): readonly (string | null)[] {

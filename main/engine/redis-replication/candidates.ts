@@ -2,7 +2,7 @@ import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { infoOf } from "../shared/redis-server/server";
 import { getReplicaState, isFenced, listReplicas, type ReplicationSnapshot, type Server } from "./snapshot";
 
-/** Why a replica must not be promoted, whatever the other servers hold. */
+/** Returns the reason why this replica must not be promoted, regardless of the other servers, or null. */
 export function checkPromotable(replica: Server): Sentence | null {
   const { member } = replica;
   const state = getReplicaState(replica);
@@ -14,13 +14,19 @@ export function checkPromotable(replica: Server): Sentence | null {
     : null;
 }
 
-/** The replica has had no link since it started, so it holds only what it loaded from disk. */
+/**
+ * Returns true if the replica has not connected to its master since it started, so it holds only the data loaded from
+ * disk.
+ */
 export function hasNeverSynced(replica: Server): boolean {
   const state = getReplicaState(replica);
   return state !== null && !state.isLinkUp && state.linkDownSeconds === null;
 }
 
-/** Promotable replicas, best first: those that received the master's stream, then by offset, then by `replica-priority`. */
+/**
+ * Lists promotable replicas, best first. Replicas that have received data from the master come first, ordered by offset
+ * and then by `replica-priority`.
+ */
 export function rankCandidates(snapshot: ReplicationSnapshot): readonly Server[] {
   const isStale = (replica: Server): number => Number(isFenced(replica) || hasNeverSynced(replica));
   return listReplicas(snapshot)

@@ -57,7 +57,8 @@ async function inspectServer(access: NodeAccess, ask: DiscoveryAsk, server: Foun
     return {
       members: [
         {
-          // Behind NAT the address that a master lists for a replica may be another server's, so it is no key.
+          // Behind NAT, the address that a master lists for a replica may belong to another server, so it is not used
+          // as a cluster key.
           clusterKeys: [replication.replicationId, ...[...own, ...masters].map(toKey)],
           clusterName: info.product.toLowerCase(),
           member: {
@@ -82,7 +83,10 @@ async function inspectServer(access: NodeAccess, ask: DiscoveryAsk, server: Foun
   }
 }
 
-/** The address behind the master's host name, from the replica's own connection. Null if the master is configured by address. */
+/**
+ * Resolves the master's host name to an address by inspecting the replica's connection. Returns null if the master is
+ * configured by IP address.
+ */
 async function resolveMaster(
   ask: DiscoveryAsk,
   found: FoundServer,

@@ -36,13 +36,16 @@ function checkEachServer(detect: Detect): (snapshot: ReplicationSnapshot) => rea
     });
 }
 
-/** Addresses that replicas follow and that belong to no monitored server. */
+/** Lists the master addresses that replicas use and that match no monitored server. */
 export function listUnmonitoredMasters(snapshot: ReplicationSnapshot): readonly string[] {
   const orphans = listReplicas(snapshot).filter((one) => !isFenced(one) && findSource(snapshot, one) === null);
   return [...new Set(orphans.map((replica) => nameSource(snapshot, replica)))];
 }
 
-/** Behind NAT a replica is listed under an address that is not its own, so only a surplus of listed replicas counts. */
+/**
+ * Behind NAT, a replica is listed under a different address. Unmatched entries are therefore reported only if there are
+ * more of them than unmatched monitored replicas.
+ */
 export function listUnmonitoredReplicas(snapshot: ReplicationSnapshot, source: Server): readonly string[] {
   const listed = replicationOf(source)?.replicas ?? [];
   const matched = listed.map((replica) => matchAddress(snapshot.servers, source.site, replica));
@@ -92,7 +95,7 @@ const noCandidate: Rule = {
   find: (snapshot) => {
     const master = findSoleMaster(snapshot);
     const replicas = listReplicas(snapshot);
-    // Replicas that are down or disconnected have findings of their own.
+    // Replicas that are down or disconnected are reported by other rules.
     const areAllExcluded =
       replicas.length === snapshot.servers.length - 1 && replicas.every((one) => getReplicaState(one)?.priority === 0);
     if (master === null || replicas.length === 0 || !areAllExcluded || listSuccessors(snapshot).length > 0) return [];
@@ -113,7 +116,7 @@ const detectAstray: Detect = (server, snapshot) => {
   const state = getReplicaState(server);
   if (master === null || state === null || isFenced(server) || isDownstream(snapshot, server, master)) return null;
   const source = findSource(snapshot, server);
-  // An unread source may be a healthy part of a cascade.
+  // A source that could not be read may be a healthy intermediate replica in a replication chain.
   if (source !== null && isUndetermined(source) && state.isLinkUp) return null;
   return { facts: { member: server.member, source: nameSource(snapshot, server), master: master.member } };
 };
@@ -159,7 +162,7 @@ export const replicationHealth: readonly Rule[] = [
     code: "redis-replication/SwitchoverPending",
     level: "critical",
     find: checkEachServer((server) => {
-      // FAILOVER normally takes milliseconds, so it counts only if the previous poll saw it too.
+      // FAILOVER normally takes milliseconds, so it is reported only if it was also in progress at the previous poll.
       const states = [replicationOf(server), server.before?.info.replication];
       return states.every((state) => state?.isFailingOver === true) ? { facts: { member: server.member } } : null;
     }),

@@ -13,7 +13,7 @@ export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
   outages: (simulator) => {
     const { now } = simulator;
     const master = findSoleMaster(now);
-    // A master with replicas is replaced, not started.
+    // If a master with replicas fails, the recovery is a failover and not a restart.
     const starts = now.servers
       .filter((server) => server !== master || now.servers.length === 1)
       .map(({ member }) => ({

@@ -25,9 +25,9 @@ export interface ReplicationProbes extends ServerProbes, Readonly<Record<string,
   /** A PING to the announced address. It fails if `bind` or protected mode would keep replicas out. */
   readonly announcedPing: Probe<string>;
   readonly isWritableAsReplica: Probe<boolean>;
-  /** Read as the server's account. Absent without a configuration file. */
+  /** The configuration file, read as the server's OS user. Absent if the server has no configuration file. */
   readonly config?: Probe<ConfigFile>;
-  /** Read as root if the server's account cannot change the file. */
+  /** The configuration file, read as root if the server's OS user cannot modify it. */
   readonly rootConfig?: Probe<ConfigFile>;
 }
 
@@ -65,7 +65,8 @@ function buildConfigProbes({ settings }: ReplicationSite): Pick<ReplicationProbe
     parse: parseConfigFile,
     asked: "for-recoveries",
   });
-  // The host's name for a container's user may be another account's, and volumes lie in directories that only root can enter.
+  // Containers need root, because the container's user may map to a different user on the host, and only root can enter
+  // the volume directories.
   if (account === "root" || findContainer(controlOf(settings.control)) !== null) return { config: readAs("root") };
   return {
     config: readAs(account),

@@ -5,11 +5,14 @@ export const replicationSettings = {
   ...redisServerSettings,
   /** The `address:port` at which the other servers reach this one. */
   announced: { kind: "text", default: null },
-  /** All addresses of its host, separated by spaces. */
+  /** All addresses of the server's host, separated by spaces. */
   addresses: { kind: "text", default: "" },
-  /** Empty if the server was started without one. */
+  /** Empty if the server was started without a configuration file. */
   configFile: { kind: "text", default: "" },
-  /** `name:port=address:port`: where its master's host name led at discovery. A broken link no longer reveals that. */
+  /**
+   * The address that the master's host name resolved to at discovery, as `name:port=address:port`. It is saved because
+   * it cannot be read while the link is down.
+   */
   resolvedMaster: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 

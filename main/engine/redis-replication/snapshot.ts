@@ -23,7 +23,7 @@ export interface Server extends RedisServer {
   readonly sentinelCount: Reading<number>;
   readonly announcedPing: Reading<string>;
   readonly isWritableAsReplica: Reading<boolean>;
-  /** Null without a configuration file. Only recoveries read it. */
+  /** Null if the server has no configuration file. The file is read only for recovery actions. */
   readonly config: Reading<ConfigFile> | null;
   /** The account that read `config`. */
   readonly configAccount: string;
@@ -60,7 +60,7 @@ export function buildSnapshot(members: readonly ServerReadings[]): ReplicationSn
   };
 }
 
-/** Replicas that received data from this server since the previous poll, which proves that it is not hung. */
+/** Lists the replicas that received data from this server since the previous poll, which proves that it is not hung. */
 function listReceivers(member: ServerReadings, members: readonly ServerReadings[]): readonly string[] {
   return members
     .filter(({ site, readings: { info } }) => {
@@ -123,13 +123,13 @@ export function isFenced(server: Server): boolean {
   return getReplicaState(server)?.masterPort === fenceAddress.port;
 }
 
-/** The monitored server that a replica is configured to follow. */
+/** Returns the monitored server that a replica is configured to follow. */
 export function findSource(snapshot: ReplicationSnapshot, replica: Server): Server | null {
   const state = getReplicaState(replica);
   if (state === null || isFenced(replica)) return null;
   const matched = matchAddress(snapshot.servers, replica.site, getMasterAddress(state));
   if (matched !== null || !state.isLinkUp) return matched;
-  // The address may be a proxy or a new host name. The replication ID shows whose stream arrives.
+  // The address may be a proxy or a new host name, so identify the master by its replication ID.
   return listMasters(snapshot).find((master) => replicationOf(master)?.replicationId === state.replicationId) ?? null;
 }
 
@@ -153,7 +153,10 @@ export function isDownstream(snapshot: ReplicationSnapshot, replica: Server, mas
   return false;
 }
 
-/** How a server lists one of its replicas in INFO. Null if it lists none or, behind NAT, several under that replica's address. */
+/**
+ * Returns the replica's entry in its master's INFO output. Returns null if there is none, or if several match because
+ * of NAT.
+ */
 export function findListing(snapshot: ReplicationSnapshot, source: Server, replica: Server): ToldReplica | null {
   const listed = replicationOf(source)?.replicas ?? [];
   const matches = listed.filter((one) => matchAddress(snapshot.servers, source.site, one) === replica);

@@ -23,7 +23,7 @@ export function measureTolerance(snapshot: ReplicationSnapshot): readonly Tolera
   ];
 }
 
-/** No replica takes over until an operator, or an automatic recovery that the operator allowed, fails over. */
+/** Without Sentinel, a replica is promoted only by an operator, or by automatic recovery if that is enabled. */
 export function predictFailureImpact(snapshot: ReplicationSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const master = findSoleMaster(snapshot);
   if (master === null) return [];

@@ -4,7 +4,7 @@ import { rate, told } from "../shared/redis-server/figures";
 import { shareOut } from "../shared/shares";
 import type { SentinelSnapshot } from "./snapshot";
 
-/** Every data server holds the whole of the data, so only the reading around it can be shared out. */
+/** Every data server holds the whole dataset, so only client connections and command load can be uneven. */
 export function redisSentinelBalance({ data }: SentinelSnapshot): readonly Balance[] {
   const none = sentence("probe/not-told");
   return [

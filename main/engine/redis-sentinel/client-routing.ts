@@ -3,7 +3,7 @@ import type { RoutingAdapter } from "../shared/client-routing/with-client-routin
 import type { RedisSentinelProbes } from "./probes";
 import type { redisSentinelSettings } from "./settings";
 
-/** The sentinels choose the new master, so commands that move clients belong in their `client-reconfig-script`. */
+/** The sentinels choose the new master, so commands that redirect clients belong in their `client-reconfig-script`. */
 export const redisSentinelRouting: RoutingAdapter<typeof redisSentinelSettings, RedisSentinelProbes> = {
   engine: "redis-sentinel",
   settings: {},

@@ -29,7 +29,10 @@ export function redisSentinelConsistency(snapshot: SentinelSnapshot): Consistenc
   };
 }
 
-/** Who is the master: the sentinels by the address they give to clients, a master by itself, a replica by whom it copies. */
+/**
+ * Compares which server each member considers the master. A sentinel reports the address that it gives to clients, a
+ * master reports itself, and a replica reports its source.
+ */
 function masterClaim(snapshot: SentinelSnapshot): WitnessTable {
   const says = (one: DataServer | Sentinel): Figure => {
     if (one.kind === "sentinel") return figureOf(one.master, "text", ({ address }) => nameAt(snapshot, address));

@@ -24,14 +24,17 @@ import { findContainer, hostPath } from "../shared/control/container";
 const nothing: Discovered = { members: [], peers: [], problems: [] };
 const sentinelPort = 26_379;
 
-/** What one sentinel tells of one master it watches. */
+/** What one sentinel reports about one of the masters that it monitors. */
 interface View {
   readonly name: string;
   readonly data: readonly { readonly runId: string; readonly address: string }[];
   readonly sentinels: readonly { readonly id: string; readonly address: string }[];
 }
 
-/** Sentinels and the data servers they watch; a data server without a sentinel of its own host asks one that is connected to it. */
+/**
+ * Discovers sentinels and the data servers that they monitor. If a data server has no sentinel on its host, a sentinel
+ * that is connected to it is queried.
+ */
 export const redisSentinelDiscovery: Discovery = {
   processNames: sentinelProcessNames,
   look: async (access, ask) => {
@@ -43,7 +46,8 @@ export const redisSentinelDiscovery: Discovery = {
     const data = await Promise.all(
       found.filter((one) => !isSentinel(one)).map((one) => lookAtData(access, ask, one, views)),
     );
-    // A sentinel has its host's name, and the server beside it that with its port.
+    // Sentinels come first, so a sentinel is named after its host and a data server on the same host gets the host name
+    // plus its port.
     const parts = [foundTogether(own.map(({ sighted }) => sighted)), foundTogether(data)];
     const local = await listLocalAddresses(ask);
     return {
@@ -110,13 +114,14 @@ async function lookAtData(
       { members: [], peers: listPeers([...sentinelHosts, ...replicaHosts], ask.addresses), problems },
     ]);
   } catch (error) {
-    // Whose it is cannot be told. A server of a cluster says so in its title, and is spoken of there.
+    // It is unknown which deployment the server belongs to. A Redis Cluster node is marked in its process title, and
+    // that engine reports the error.
     const isOfCluster = server.process.argv.join(" ").includes("[cluster]");
     return isOfCluster ? nothing : { ...nothing, problems: [ask.reasonOf(error)] };
   }
 }
 
-/** A server that was started anew has another run id than its sentinels have heard yet. */
+/** Matches by address, because a restarted server has a new run ID that its sentinels may not know yet. */
 function atAddress(views: readonly View[], { address }: DiscoveryAsk, { port }: FoundServer): View | undefined {
   return views.find(({ data }) => data.some((one) => one.address === `${address}:${port}`));
 }
@@ -183,10 +188,10 @@ function sightedBy(
 }
 
 /**
- * Many sets give their master the same name. What all sentinels of one set share are the servers they watch, though during a failover
- * they take them for master and replicas in different ways: by run id, which one that was only just told of may not know yet, and by
- * address, which may be a host's name with one and its number with another. Other sentinels are no such proof: one that was given to
- * another set is remembered by its old one.
+ * Builds the keys that identify a deployment. Master names are often reused, so the keys are the monitored servers,
+ * which all its sentinels share even during a failover. Both run ID and address are used: a sentinel may not know a new
+ * server's run ID yet, and sentinels may use a host name or an IP address for the same server. Peer sentinels are not
+ * used, because a sentinel that moved to another deployment is still listed by its old peers.
  */
 function keysOf({ name, data }: View, node: string): readonly string[] {
   const keys = data.flatMap(({ runId, address }) => [
@@ -200,7 +205,10 @@ function hostOf(address: string): string {
   return address.slice(0, address.lastIndexOf(":"));
 }
 
-/** A sentinel tells no CONFIG; its file does, where the login may read it. */
+/**
+ * Sentinel does not support CONFIG, so read the log and PID file paths from its configuration file if the SSH user has
+ * access.
+ */
 async function configuredFiles(
   access: NodeAccess,
   configFile: string,

@@ -7,7 +7,10 @@ import { lagBytes } from "./members";
 import { isBlind, isEligible, replicasOf, soleMaster, watchingSentinels, type SentinelSnapshot } from "./snapshot";
 import { usableCount, votesNeeded } from "./tolerance";
 
-/** Sentinels replace a master when enough of them agree; a server and the sentinel beside it are two members. */
+/**
+ * Predicts the impact of losing each member. The master is replaced if enough sentinels agree. A data server and a
+ * sentinel on the same host are separate members.
+ */
 export function redisSentinelIfGone(snapshot: SentinelSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const master = soleMaster(snapshot);
   const needs = votesNeeded(snapshot);

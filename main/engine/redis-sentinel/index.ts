@@ -25,7 +25,7 @@ import { redisSentinelIfGone } from "./if-gone";
 import { redisSentinelTolerance } from "./tolerance";
 import { declareVersions } from "../shared/redis-server/version";
 
-/** Redis replication watched by sentinels. */
+/** The engine for Redis replication managed by Sentinel. */
 export const redisSentinel = defineEngine(
   withClientRouting(redisSentinelRouting, {
     id: "redis-sentinel",

@@ -7,7 +7,7 @@ import { notableRise } from "../shared/notable-rise";
 import { lagBehind, lagTime, roleOf, told, workFigures } from "../shared/redis-server/figures";
 import { dataAt, nameAt, sourceOf, type DataServer, type Sentinel, type SentinelSnapshot } from "./snapshot";
 
-/** One entry a process; data servers and sentinels have figures of their own. */
+/** Returns one entry per process. Data servers and sentinels have different metrics. */
 export function redisSentinelMembers(snapshot: SentinelSnapshot): readonly EngineMember[] {
   return snapshot.members.map((one) => ({
     member: one.member,
@@ -78,7 +78,7 @@ function sentinelFigures(snapshot: SentinelSnapshot, one: Sentinel): readonly Na
   ];
 }
 
-/** Behind what its master had written when that was read. */
+/** Returns how many bytes the replica is behind the last polled offset of its master. */
 export function lagBytes(snapshot: SentinelSnapshot, one: DataServer): Figure {
   return lagBehind("redis-sentinel", one, dataAt(snapshot, sourceOf(one) ?? ""));
 }

@@ -10,7 +10,7 @@ export const redisSentinelPreflight: PreflightSupport<SentinelSnapshot> = {
     const master = now.told === null ? null : dataAt(now, now.told.address);
     if (master === null) return [];
     const killed = simulator.kill([master.member]);
-    // With a quorum the sentinels fail over without Evenkeel, so its recovery is for the case in which they have none.
+    // Simulate a lost quorum, because with a quorum the sentinels fail over without Evenkeel.
     const loseQuorum = (sentinel: Sentinel): Sentinel => ({
       ...sentinel,
       master: alterReading(sentinel.master, (seen) => ({ ...seen, flags: ["s_down", "master", "disconnected"] })),

@@ -21,7 +21,7 @@ import {
   type WatchedSentinel,
 } from "./watched";
 
-/** Data servers and sentinels are asked different things; what a member is not asked is absent. */
+/** Data servers and sentinels have different probes. A probe that does not apply to a member is absent. */
 export interface RedisSentinelProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly slowCalls?: Probe<readonly SlowCall[]>;
   readonly replicasNeeded?: Probe<number>;

@@ -1,14 +1,14 @@
 import type { SettingFields, Site } from "../engine";
 import { redisServerSettings } from "../shared/redis-server/settings";
 
-/** What is known of one data server or sentinel; discovery fills it in. */
+/** The settings of one data server or sentinel, filled in by discovery. */
 export const redisSentinelSettings = {
   ...redisServerSettings,
   /** `data` or `sentinel`. */
   kind: { kind: "text", default: null },
-  /** The name under which the sentinels watch the master, as `mymaster`. */
+  /** The name under which the sentinels monitor the master, for example `mymaster`. */
   masterName: { kind: "text", default: null },
-  /** `address:port` as the sentinels know it. */
+  /** The `address:port` by which the sentinels know this member. */
   announced: { kind: "text", default: null },
 } as const satisfies SettingFields;
 

@@ -32,13 +32,13 @@ export interface Sentinel extends Member {
 }
 
 export interface SentinelSnapshot {
-  /** In the order of the inventory. */
+  /** All members, in inventory order. */
   readonly members: readonly (DataServer | Sentinel)[];
   readonly data: readonly DataServer[];
   readonly sentinels: readonly Sentinel[];
-  /** Who is behind each address that anybody tells; see `placesOf`. */
+  /** Maps each reported address to a member name; see `placesOf`. */
   readonly places: ReadonlyMap<string, string>;
-  /** The master that clients are sent to, see `toldMaster`; null when no sentinel tells. */
+  /** The master that the sentinels advertise to clients; see `toldMaster`. Null if no sentinel reports one. */
   readonly told: { readonly address: string; readonly configEpoch: number; readonly by: Sentinel } | null;
 }
 
@@ -60,7 +60,10 @@ function memberOf(read: Readings, all: readonly Readings[]): DataServer | Sentin
   return { ...shared, kind: "sentinel", slowCalls, replicasNeeded, saving, master, replicas, sentinels, quorum };
 }
 
-/** Who has heard it since the look before: sentinels it answered, and replicas its writes reached. */
+/**
+ * Lists the members that have been in contact with this one since the previous poll: sentinels that received a ping
+ * reply, and replicas that received its data.
+ */
 function hearersOf(read: Readings, all: readonly Readings[]): readonly string[] {
   const sinceMs = lookBefore(read);
   if (sinceMs === null) return [];
@@ -96,9 +99,9 @@ function runIdOf(info: Reading<RedisInfo> | undefined): string | null {
 }
 
 /**
- * A server is known by its run id, which its sentinels tell with its address: they may be told to use names, or it another address. The one it
- * was found at counts for a server that no sentinel has heard since it was started. A replica that names its master in a way of its own is
- * asked whose writes it has.
+ * Maps addresses to data servers by the run ID that sentinels report with each address, because sentinels may use host
+ * names or a server may announce another address. The address saved at discovery covers servers that no sentinel has
+ * contacted since they started. Any other master address that a replica uses is resolved by replication ID.
  */
 function placesOf(data: readonly DataServer[], sentinels: readonly Sentinel[]): ReadonlyMap<string, string> {
   const places = new Map(data.map(({ site, member }) => [site.settings.announced, member]));
@@ -132,8 +135,8 @@ function placesOf(data: readonly DataServer[], sentinels: readonly Sentinel[]): 
 }
 
 /**
- * The sentinels take over what one of them tells with a later epoch. One that names a server which says itself that it is a replica is the odd
- * one where others name another; among equals the most count.
+ * Chooses the advertised master. Addresses of servers that report themselves as replicas rank last. Otherwise the
+ * highest epoch wins, as it does among the sentinels, and ties go to the address that most sentinels report.
  */
 function toldMaster(
   data: readonly DataServer[],
@@ -161,7 +164,7 @@ export function memberIn({ members }: SentinelSnapshot, member: string): DataSer
   return members.find((one) => one.member === member) ?? null;
 }
 
-/** The data server at an address that a sentinel or a replica tells, or null where the inventory has none. */
+/** Returns the data server at an address that a sentinel or replica reports, or null if it is not in the inventory. */
 export function dataAt({ data, places }: SentinelSnapshot, address: string): DataServer | null {
   const member = places.get(address);
   return data.find((one) => one.member === member) ?? null;
@@ -171,7 +174,7 @@ export function nameAt(snapshot: SentinelSnapshot, address: string): string {
   return dataAt(snapshot, address)?.member ?? address;
 }
 
-/** Data servers that say of themselves that they are a master. */
+/** Lists the data servers that report the master role. */
 export function mastersOf({ data }: SentinelSnapshot): readonly DataServer[] {
   return data.filter((one) => replicationOf(one)?.role === "master");
 }
@@ -185,22 +188,25 @@ export function replicasOf({ data }: SentinelSnapshot): readonly DataServer[] {
   return data.filter((one) => replicationOf(one)?.role === "replica");
 }
 
-/** Whom a replica copies, as `address:port`. */
+/** Returns the `address:port` that a replica replicates from. */
 export function sourceOf(server: DataServer): string | null {
   const replication = replicationOf(server);
   return replication?.role === "replica" ? `${replication.masterHost}:${replication.masterPort}` : null;
 }
 
 /**
- * Whether a sentinel knows it for a replica, which it learns from the master's own INFO alone: never of a replica of a replica. Null where no
- * sentinel could be asked.
+ * Returns whether any sentinel lists this server as a replica, or null if no sentinel could be queried. Sentinels learn
+ * of replicas only from the master's INFO, so they never list a chained replica.
  */
 function isListed({ sentinels, places }: SentinelSnapshot, { member }: DataServer): boolean | null {
   const told = sentinels.flatMap(({ replicas }) => (replicas.kind === "value" ? [replicas.value] : []));
   return told.length === 0 ? null : told.flat().some(({ address }) => places.get(address) === member);
 }
 
-/** It gets the master's writes through another replica, and no sentinel will point it elsewhere: somebody wants it so. */
+/**
+ * Returns true if the server receives the master's writes through another replica. Sentinels do not reconfigure such a
+ * replica, and the chain is assumed to be intentional.
+ */
 export function isChained(snapshot: SentinelSnapshot, server: DataServer): boolean {
   const { told } = snapshot;
   if (told === null || isListed(snapshot, server) !== false) return false;
@@ -217,8 +223,9 @@ export function isChained(snapshot: SentinelSnapshot, server: DataServer): boole
 }
 
 /**
- * A replica that a sentinel could promote: one that it knows, that was not told never to be, and that hears its master or has lost it only as
- * lately as a sentinel lets pass. While the master is seen to serve, a link that is down is not taken for good, though a sentinel may do so.
+ * Returns true if a sentinel could promote this replica: the sentinels know it, its priority is not 0, and its link is
+ * up or went down recently enough. While the master is serving, a replica whose link is down does not count, although
+ * Sentinel might accept it.
  */
 export function isEligible(snapshot: SentinelSnapshot, server: DataServer): boolean {
   const replication = replicationOf(server);
@@ -231,15 +238,18 @@ export function isEligible(snapshot: SentinelSnapshot, server: DataServer): bool
   );
 }
 
-/** Whom a replica copies, or where that is nobody's address here any master, serves as far as can be seen. */
+/**
+ * Returns true if the replica's source is serving. If the source address matches no member, any serving master counts.
+ */
 function isMasterSeen(snapshot: SentinelSnapshot, server: DataServer): boolean {
   const source = dataAt(snapshot, sourceOf(server) ?? "");
   return source === null ? mastersOf(snapshot).length > 0 : infoOf(source) !== null;
 }
 
 /**
- * Whether a sentinel would find a replica to promote now. It asks replicas for their INFO every ten seconds, and once a second only when their
- * link is down, but trusts none that is older than five: right after a hung master was ended it may well refuse.
+ * Returns true if the sentinel would find a replica to promote now. Sentinel polls a replica's INFO every ten seconds,
+ * or every second if its link is down, but ignores INFO older than five seconds. It may therefore refuse immediately
+ * after a hung master is killed.
  */
 export function wouldPromote({ data }: SentinelSnapshot, sentinel: Sentinel): boolean {
   return data.some((one) => letsPass(sentinel, one));
@@ -250,9 +260,10 @@ const longestUntoldMs = { masterUp: 30_000, masterDown: 5_000 };
 const downAfterTimes = 10;
 
 /**
- * A sentinel's own rule for a replica whose link is down (sentinelSelectSlave): it hears the replica, heard its INFO lately, and the
- * link was not down for longer than the master plus ten times down-after-milliseconds. A link of which it is not told since when it is
- * down passes there, and not here: such a replica has copied nothing since it was started.
+ * Applies Sentinel's rule for a replica whose link is down (sentinelSelectSlave). The replica must have answered PING
+ * and INFO recently, and its link must not have been down longer than the master's downtime plus ten times
+ * down-after-milliseconds. Unlike Sentinel, this rejects a replica that reports no link downtime, because it has not
+ * synced since it started.
  */
 function letsPass({ master, replicas }: Sentinel, server: DataServer): boolean {
   const replication = replicationOf(server);
@@ -272,7 +283,10 @@ function letsPass({ master, replicas }: Sentinel, server: DataServer): boolean {
   );
 }
 
-/** Configured sentinels: the dead ones stay counted until they are forgotten. */
+/**
+ * Returns the number of sentinels that the deployment knows. Dead sentinels count until they are removed with SENTINEL
+ * RESET.
+ */
 export function sentinelCount({ sentinels }: SentinelSnapshot): number | null {
   const known = sentinels.flatMap(({ master }) =>
     master.kind === "value" ? [master.value.otherSentinelCount + 1] : [],
@@ -284,12 +298,15 @@ export function watchingSentinels({ sentinels }: SentinelSnapshot): readonly Sen
   return sentinels.filter((one) => one.standing.kind === "serving" && one.master.kind === "value");
 }
 
-/** Can reach the quorum and the majority, by its own count. */
+/** Returns true if the sentinel reports that it can reach both the quorum and a majority. */
 export function hasVotes({ quorum }: Sentinel): boolean {
   return quorum.kind === "value" && !quorum.value.lacksQuorum && !quorum.value.lacksMajority;
 }
 
-/** No sentinel that is seen has the votes, and some are not seen: they may well have them on their side of a cut. */
+/**
+ * Returns true if no reachable sentinel has enough votes and some sentinels could not be read. Those may have a quorum
+ * on their side of a partition.
+ */
 export function isBlind(snapshot: SentinelSnapshot): boolean {
   return !watchingSentinels(snapshot).some(hasVotes) && snapshot.sentinels.some(isUndetermined);
 }

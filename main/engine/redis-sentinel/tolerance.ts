@@ -3,7 +3,10 @@ import { sentence } from "../../../contract/i18n/message";
 import { isGone } from "../shared/redis-server/server";
 import { isBlind, isEligible, sentinelCount, soleMaster, watchingSentinels, type SentinelSnapshot } from "./snapshot";
 
-/** What may still fail: sentinels counted as they count themselves, dead ones included; replicas as their own words prove them. */
+/**
+ * Computes how many more failures the deployment can tolerate. Sentinels are counted as Sentinel counts them, including
+ * dead ones. Replicas are counted from their own INFO output.
+ */
 export function redisSentinelTolerance(snapshot: SentinelSnapshot): readonly Tolerance[] {
   const evidence = snapshot.members.map(({ info }) => info.evidence.id);
   const needs = votesNeeded(snapshot);
@@ -40,14 +43,19 @@ export function redisSentinelTolerance(snapshot: SentinelSnapshot): readonly Tol
   ];
 }
 
-/** The quorum detects, a majority of all known sentinels authorises. */
+/**
+ * A failover needs both the quorum, to declare the master down, and a majority of all known sentinels, to authorize it.
+ */
 export function votesNeeded(snapshot: SentinelSnapshot): number | null {
   const all = sentinelCount(snapshot);
   const quorums = snapshot.sentinels.flatMap(({ master }) => (master.kind === "value" ? [master.value.quorum] : []));
   return all === null ? null : Math.max(...quorums, Math.floor(all / 2) + 1);
 }
 
-/** Sentinels that reach each other, by the word of the one that reaches most, without those proven gone since. */
+/**
+ * Returns the highest usable count that any sentinel reports, capped at the number of sentinels that are not confirmed
+ * down.
+ */
 export function usableCount(snapshot: SentinelSnapshot): number {
   const told = watchingSentinels(snapshot).map(({ quorum }) =>
     quorum.kind === "value" ? quorum.value.usableCount : 1,
@@ -61,13 +69,15 @@ function largestHost(snapshot: SentinelSnapshot): string | null {
   return [...counts].sort(([one, many], [other, more]) => more - many || one.localeCompare(other))[0]?.[0] ?? null;
 }
 
-/** A host whose loss alone leaves a dead master without a vote, or without a replica to promote; null when there is none. */
+/**
+ * Returns the master's host if its failure would leave too few votes or no replica to promote. Otherwise returns null.
+ */
 function fatalHost(snapshot: SentinelSnapshot, needs: number): string | null {
   const master = soleMaster(snapshot);
   if (master === null) return null;
   const others = snapshot.data.filter((one) => one.node !== master.node && isEligible(snapshot, one)).length;
   const onHost = snapshot.sentinels.filter((one) => one.node === master.node && !isGone(one)).length;
   const votes = usableCount(snapshot) - onHost;
-  // Losing another host leaves the master serving; only the master's own host must be survived by vote and copy.
+  // Only the failure of the master's host requires a failover. If any other host fails, the master keeps serving.
   return others === 0 || votes < needs ? master.node : null;
 }

@@ -3,10 +3,10 @@ import { parsePairLists, parsePairs } from "../../probe/parse/redis-lists";
 import { errorOf, parseRedisReply } from "../../probe/parse/redis-reply";
 import { NotThere, ParseError } from "../../probe/probe";
 
-/** The master as one sentinel knows it. */
+/** The master as reported by SENTINEL MASTER on one sentinel. */
 export interface WatchedMaster {
   readonly address: string;
-  /** Empty until it was heard once. */
+  /** Empty until the sentinel has received the master's first INFO reply. */
   readonly runId: string;
   readonly flags: readonly string[];
   readonly quorum: number;
@@ -14,14 +14,14 @@ export interface WatchedMaster {
   readonly replicaCount: number;
   readonly configEpoch: number;
   readonly downAfterMs: number;
-  /** For how long this sentinel has held it down; 0 while it does not. */
+  /** How long this sentinel has considered the master down, or 0 if it considers it up. */
   readonly downForMs: number;
-  /** Since it last answered a ping as it should. */
+  /** Time since the master's last valid PING reply. */
   readonly heardAgoMs: number;
   readonly failoverTimeoutMs: number;
 }
 
-/** `["name","mymaster","ip","10.77.0.21","port","6379","runid","c6f2…","flags","master",…]` */
+/** Parses a reply such as `["name","mymaster","ip","10.77.0.21","port","6379","runid","c6f2…","flags","master",…]`. */
 export function parseWatchedMaster(text: string): WatchedMaster {
   const pairs = fieldsOf("SENTINEL MASTER", parsePairs("SENTINEL MASTER", text));
   return {
@@ -39,19 +39,19 @@ export function parseWatchedMaster(text: string): WatchedMaster {
   };
 }
 
-/** A replica as one sentinel knows it; also after it is long gone. */
+/** A replica as reported by SENTINEL REPLICAS. Sentinel keeps listing replicas long after they go down. */
 export interface WatchedReplica {
   readonly address: string;
   readonly runId: string;
   readonly flags: readonly string[];
   readonly isLinkUp: boolean;
-  /** 0: never to be promoted. */
+  /** A replica with priority 0 is never promoted. */
   readonly priority: number;
-  /** Since it last answered a ping as it should. */
+  /** Time since the replica's last valid PING reply. */
   readonly heardAgoMs: number;
-  /** Since its last INFO; null before the first. */
+  /** Time since the replica's last INFO reply. Null before the first reply. */
   readonly toldAgoMs: number | null;
-  /** Since the sentinel first heard its role. */
+  /** Time since the replica first reported its current role to this sentinel. */
   readonly knownForMs: number;
 }
 
@@ -65,14 +65,14 @@ export function parseWatchedReplicas(text: string): readonly WatchedReplica[] {
       isLinkUp: pairs.text("master-link-status") === "ok",
       priority: pairs.number("slave-priority"),
       heardAgoMs: pairs.number("last-ok-ping-reply"),
-      // Its run id comes with its first INFO; until then the time is told as 0.
+      // The run ID arrives with the first INFO reply. Until then, Sentinel reports `info-refresh` as 0.
       toldAgoMs: pairs.text("runid") === "" ? null : pairs.number("info-refresh"),
       knownForMs: pairs.number("role-reported-time"),
     };
   });
 }
 
-/** Another sentinel as one knows it; also after it is long gone. */
+/** A peer as reported by SENTINEL SENTINELS. Sentinel keeps listing peers long after they go down. */
 export interface WatchedSentinel {
   readonly id: string;
   readonly address: string;
@@ -92,12 +92,12 @@ export function parseWatchedSentinels(text: string): readonly WatchedSentinel[] 
   });
 }
 
-/** Whether enough sentinels can be reached, as one of them counts. */
+/** The result of SENTINEL CKQUORUM on one sentinel. */
 export interface QuorumCheck {
   readonly usableCount: number;
-  /** Too few to agree that the master is down. */
+  /** Too few sentinels are reachable to agree that the master is down. */
   readonly lacksQuorum: boolean;
-  /** Too few to authorise a failover. */
+  /** Too few sentinels are reachable to authorize a failover. */
   readonly lacksMajority: boolean;
 }
 

@@ -2,23 +2,26 @@ import { sentence, type Code, type Fact, type Sentence } from "../../../contract
 import type { Check, Condition } from "../engine";
 import type { MemberEngine } from "./messages";
 
-/** Facts of a condition about one member. */
+/** The parameters of a condition about one member. */
 export interface OfMember {
   readonly member: string;
 }
-/** Facts of a condition about one process of a member. */
+/** The parameters of a condition about one process of a member. */
 export interface OfProcess extends OfMember {
   readonly pid: number;
 }
 
-/** Null when the snapshot shows it, else what it shows instead. `never`: each condition names the facts it is about. */
+/**
+ * Returns null if the condition holds, or otherwise a message that describes the actual state. `never` lets each check
+ * declare its own parameter type.
+ */
 type OwnCheck<S> = (now: S, facts: never) => Sentence | null;
 type Checks<S> = Readonly<Record<string, OwnCheck<S>>>;
 type Facts<C> = C extends (now: never, ...facts: infer F) => Sentence | null ? F : never;
 
-/** One about a member alone is stated with its name. */
+/** A condition whose only parameter is the member takes the member's name directly. */
 type Stated<F> = F extends readonly [infer One] ? (OfMember extends One ? [member: string] : [facts: One]) : [];
-/** What the conditions are stated with; a plan keeps them as data. */
+/** Functions that create conditions. A plan stores the conditions as plain data. */
 export type Holds<C> = { readonly [N in keyof C]: (...facts: Stated<Facts<C[N]>>) => Condition };
 
 interface Conditions<S, C> {
@@ -27,7 +30,10 @@ interface Conditions<S, C> {
   readonly judges: Readonly<Record<string, Check<S>>>;
 }
 
-/** Makes of each condition both sides: `holds.inSync(member)` states it, and the judge of the same name looks whether it is so. */
+/**
+ * Defines a builder and a check for each condition. For example, `holds.inSync(member)` creates the condition, and the
+ * check of the same name evaluates it.
+ */
 export function conditionsOf<S>(engine: MemberEngine) {
   return <const C extends Checks<S>>(checks: C): Conditions<S, C> => {
     const entries = Object.entries(checks).map(([name, check]) => ({ code: codeOf(engine, name), name, check }));
@@ -44,8 +50,10 @@ export function conditionsOf<S>(engine: MemberEngine) {
   };
 }
 
-/** `inSync` of etcd is `etcd/holds.in-sync`. */
+/**
+ * Derives a condition's stored message code from its name. For example, etcd's `inSync` becomes `etcd/holds.in-sync`.
+ */
 function codeOf(engine: MemberEngine, name: string): Code {
-  // Put together here, so that a test and not the compiler looks for its words (test/unit/engine/words.test.ts).
+  // The compiler cannot verify a code that is built at run time, so a test checks that its message exists.
   return `${engine}/holds.${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}` as Code;
 }

@@ -3,8 +3,9 @@ import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { MemberEngine } from "./messages";
 
 /**
- * Who takes over is compared with the copies that answer. One that does not may have received more, as a synchronous standby that crashed with
- * its primary: all that it alone has was acknowledged, and is lost.
+ * Returns a data loss warning if some replicas could not be compared with the failover candidate. An unresponsive
+ * replica may have more data, such as a synchronous standby that crashed with its primary; acknowledged writes that
+ * only it has would be lost.
  */
 export function copiesLeftOut(
   engine: MemberEngine,

@@ -3,15 +3,15 @@ import type { EvidenceId, Figure, Unit } from "../../../contract/model/figure";
 import type { Sentence } from "../../../contract/i18n/message";
 import { known, missing, none, type NothingOfTheKind, type Shown } from "./figure-of";
 
-/** A value, why there is none, or a figure with evidence of its own. */
+/** A cell is a plain value, a reason why there is no value, or a metric with its own evidence. */
 type Cell = Shown | Sentence | NothingOfTheKind | Figure;
 
-/** A heading with its unit and what stands below it. */
+/** A column's heading, its unit and the function that computes its cells. */
 type Column<T> = readonly [name: string, unit: Unit, cell: (of: T) => Cell];
 
 interface Row<T> {
   readonly subject: string;
-  /** What the row was read from. */
+  /** The ID of the reading that the row comes from. */
   readonly from: EvidenceId;
   readonly of: T;
 }
@@ -22,7 +22,7 @@ interface Parts<T> extends Pick<FactTable, "name" | "complete"> {
   readonly evidence: readonly EvidenceId[];
 }
 
-/** Pure. A table whose headings and cells are told together, so that they cannot part. */
+/** Builds a table from column definitions, so that headings and cells cannot get out of step. */
 export function factTable<T>({ name, rows, columns, complete, evidence }: Parts<T>): FactTable {
   return {
     name,

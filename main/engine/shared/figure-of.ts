@@ -4,14 +4,14 @@ import type { Reading } from "../../probe/probe";
 
 export type Shown = string | number | boolean;
 
-/** What a pick yields where an answer was read and there is nothing of the kind, such as the lag of a primary. */
+/** Marks a value that does not apply although the reading succeeded, such as the replication lag of a primary. */
 export interface NothingOfTheKind {
   readonly none: Sentence;
 }
 
 /**
- * A figure of one reading; a reading without a value gives a missing figure with the reading's own reason.
- * A sentence that is picked says why the answer does not tell it; `nothing` that there is none to tell.
+ * Extracts a metric from a reading. A failed reading gives a missing metric with the same reason. `pick` can return a
+ * message to explain a missing value, or the result of `nothing` if the value does not apply.
  */
 export function figureOf<T>(
   reading: Reading<T>,
@@ -37,12 +37,15 @@ export function missing(reason: Sentence, evidence: EvidenceId | null): Figure {
   return { state: "missing", reason, evidence };
 }
 
-/** There is none, as the reading behind it shows. */
+/** Creates a metric for a value that does not apply. */
 export function none(reason: Sentence, evidence: EvidenceId): Figure {
   return { state: "none", reason, evidence };
 }
 
-/** The number a figure holds, or null; for computing, never for showing. */
+/**
+ * Returns a metric's numeric value, or null. Use it for calculations only, because it drops the reason for a missing
+ * value.
+ */
 export function numberOf(figure: Figure): number | null {
   return figure.state === "known" && typeof figure.value === "number" ? figure.value : null;
 }

@@ -1,6 +1,9 @@
 import type { Discovered } from "../engine";
 
-/** What was found of all processes of one host, in the order of their ports: so that two of one cluster are named alike on every host. */
+/**
+ * Merges the results for all processes on one host. Members are sorted by port so that they are named consistently on
+ * every host.
+ */
 export function foundTogether(all: readonly Discovered[]): Discovered {
   const portOf = ({ member }: Discovered["members"][number]): number => Number(member.settings.port ?? 0);
   return {

@@ -5,22 +5,23 @@ import { showUnit } from "./control/systemd";
 import { controlOf } from "./service-control";
 
 /**
- * How a stopped member's process came to its end, as systemd tells. `asked`: somebody stopped it, or has not started it since the host did.
- * `kept-down`: systemd was to start it again, and gave it up. `starting`: it is about to. `untold`: nobody keeps it who would know.
+ * Why a member's process is not running, according to systemd. `asked`: it was stopped on request or has not been
+ * started since boot. `kept-down`: systemd gave up restarting it. `starting`: systemd is about to start it. `untold`:
+ * no service manager can report the reason.
  */
 export type HowEnded = "crashed" | "asked" | "kept-down" | "starting" | "untold";
 
-/** The command that asks; null where there is nobody to ask. */
+/** Returns the command that queries the exit reason; null if systemd does not manage the process. */
 export function askHowEnded(control: string): Command | null {
   const known = controlOf(control);
   return known?.kind === "systemd" ? showUnit(known, ["ActiveState", "Result", "ExecMainStatus", "Restart"]) : null;
 }
 
-/** Java ends so on SIGTERM, everything else that does not heed it by the signal itself. */
+/** On SIGTERM, Java exits with status 143, and programs without a handler are reported with signal 15. */
 const onRequest = new Set(["0", "15", "143"]);
 
 /**
- * What was too slow to stop is killed in the end, with the result `timeout`.
+ * A process that is too slow to stop is eventually killed, with the result `timeout`.
  * ```
  * ActiveState=failed
  * Result=signal

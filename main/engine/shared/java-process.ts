@@ -27,7 +27,10 @@ export function mapToHost(process: HostProcess, paths: string): string {
     .join(",");
 }
 
-/** The address that the server's host dials. A name inside a container's own network means nothing on the host. */
+/**
+ * Returns the address at which the host can connect to the server. Names from a container's own network do not resolve
+ * on the host.
+ */
 export function mapAddress(
   { service }: HostProcess,
   host: string,

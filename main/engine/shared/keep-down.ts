@@ -9,39 +9,50 @@ import type { MemberEngine } from "./messages";
 import { canFence, endHungEffect, fenceEffect } from "./service";
 import { controlOf, type ServiceControl } from "./service-control";
 
-/** A member that another is to replace, with who keeps its process running. */
+/** A member that is about to be replaced, with the state of its service manager. */
 export interface ReplacedMember extends ProcessMember {
   readonly keeper: Reading<Keeper>;
 }
 
-/** What keeps a replaced member from coming back as what it was. */
+/** The steps and conditions that prevent a replaced member from returning in its old role. */
 export interface KeptDown {
-  /** Sent before anybody takes its place. */
+  /** The steps to run before the replacement is promoted. */
   readonly steps: readonly Step[];
   readonly warnings: readonly Sentence[];
   readonly goal: readonly Condition[];
-  /** Where it may be started again whatever is done from here, and the person decides. */
+  /** Set if the member could restart despite the fencing, so the operator must accept the risk. */
   readonly risk?: Risk & "R3";
-  /** For so long the goal must be seen to hold: longer than its keeper waits before it starts the process again. */
+  /** How long the goal must hold. This is longer than the service manager's restart delay. */
   readonly watchMs: number;
 }
 
 export interface KeepDownOptions {
-  /** Makes the member itself refuse to start as what it was: that holds against every keeper, boot and colleague. */
+  /**
+   * A step that makes the server itself refuse to start in its old role. It also protects against service managers,
+   * reboots and manual starts.
+   */
   readonly lock?: Step;
-  /** Stops one that is not proven to hang, in its own orderly way; comes after the lock. */
+  /** A step that gracefully stops a member that is not confirmed to be hung. It runs after `lock`. */
   readonly end?: Step;
-  /** The others make it a follower by themselves when it comes back, so a plain process need neither be watched nor stay stopped. */
+  /**
+   * Set if the other members automatically demote this one when it returns. An unmanaged process then need not be
+   * watched or stay stopped.
+   */
   readonly isDemotedByOthers?: true;
 }
 
 const stopMs = 100_000;
 const endMs = 30_000;
 const startMs = 5_000;
-/** Who starts a plain process again is not known; a line of cron, the slowest of the usual ways, does so within a minute. */
+/**
+ * It is unknown what might restart an unmanaged process. Cron, the slowest common method, would do so within a minute.
+ */
 const unknownDelayMs = 60_000;
 
-/** Decides for every engine and every keeper how a member that is gone or hangs is kept down before another takes its place. */
+/**
+ * Plans how to fence a stopped or hung member before another one replaces it. This applies to all engines and service
+ * managers.
+ */
 export function keepDown(
   engine: MemberEngine,
   target: ProcessMember,
@@ -51,9 +62,10 @@ export function keepDown(
   const control = controlOf(target.site.settings.control);
   const keeper = target.keeper?.kind === "value" ? target.keeper.value : null;
   const isPlain = control === null || control.kind === "plain" || control.kind === "script";
-  // Where it was not read whether the login may, the step tells: it comes before anybody is promoted, and fails without harm.
+  // If the permission is unknown, try anyway. The step runs before any promotion, so its failure is harmless.
   const mayTell = canFence(control) && keeper?.mayStop !== "no";
-  // A keeper that could not be read now may stay unread: then only the process shows that it stays down, and is watched for longer.
+  // If the service manager's state is unreadable, only the process itself shows that it stays down, so it is watched
+  // for longer.
   const isShown = keeper !== null || lock !== undefined;
   const delayMs = keeper === null || keeper.restartsAfterMs === "unknown" ? unknownDelayMs : keeper.restartsAfterMs;
   const staysDown = lock !== undefined || mayTell || delayMs === null || (isPlain && isDemotedByOthers === true);
@@ -75,7 +87,10 @@ export function keepDown(
   };
 }
 
-/** `keeper`: told to stop first, also where the process is gone already: it may be about to start it again. Null: cannot be told. */
+/**
+ * Tells the service manager `keeper` to stop the member even if the process has exited, because it may be about to
+ * restart it. `keeper` is null if no service manager can be used.
+ */
 function endSteps(engine: MemberEngine, target: ProcessMember, keeper: ServiceControl | null): readonly Step[] {
   const { member, node, site } = target;
   const isRead = target.keeper?.kind === "value";
@@ -109,7 +124,10 @@ function endSteps(engine: MemberEngine, target: ProcessMember, keeper: ServiceCo
   ];
 }
 
-/** The host's name for a container's user may be another account's, so only root is sure to be allowed to kill its process. */
+/**
+ * A container's user may map to a different account on the host, so only root is certain to be able to kill its
+ * process.
+ */
 function killEffect({ control, account }: ProcessMember["site"]["settings"], pid: number): Effect {
   return endHungEffect(null, findContainer(controlOf(control)) === null ? account : "root", pid);
 }

@@ -7,27 +7,30 @@ import { showUnit } from "./control/systemd";
 import { canFence, fenceCommand } from "./service";
 import { controlOf, type ServiceControl } from "./service-control";
 
-/** What keeps a member's process running, and whether this login may tell it to stop. */
+/** The restart behaviour of a member's service manager, and whether the login user may stop the service. */
 export interface Keeper {
-  /** How long after its end the process is started again by itself; null where it is not, `unknown` where nobody tells. */
+  /**
+   * The delay before the process is restarted automatically. Null if it is not restarted; `unknown` if this cannot be
+   * determined.
+   */
   readonly restartsAfterMs: number | null | "unknown";
-  /** It is being started, or waits to be. */
+  /** True if the service is starting or waiting to be restarted. */
   readonly isStarting: boolean;
   readonly startsAtBoot: boolean;
-  /** Somebody keeps it from being started, by whomever; it runs on until it is stopped. */
+  /** True if the unit is masked. It cannot be started, but a running process continues until it is stopped. */
   readonly isMasked: boolean;
-  /** `asks`: a password will be asked for. */
+  /** Whether the login user may stop the service. `asks` means that sudo will prompt for a password. */
   readonly mayStop: "yes" | "asks" | "no";
 }
 
-/** Prints whether the login may run the arguments after the first as the account `$1`. */
+/** Prints whether the login user may run the remaining arguments as the account `$1`. */
 const mayFunction = `may() { as=$1; shift; case $(id -un) in root|"$as") as=;; esac; [ "$as" ] || { echo may=yes; return; }
  said=$(sudo -n -l -u "$as" -- "$@" 2>&1) && { echo may=yes; return; }
  case $said in *password*) echo may=asks ;; *) echo may=no ;; esac; }`;
 
 const unitProperties = ["Restart", "RestartUSec", "ActiveState", "SubState", "UnitFileState"];
 
-/** Starts a process or two, so it runs only for recoveries. */
+/** This probe starts processes on the host, so it runs only for recoveries. */
 export function keeperProbe(control: string): Probe<Keeper> {
   const known = controlOf(control) ?? { kind: "plain", argv: ["unknown"], workingDirectory: "/" };
   const fence = fenceCommand(known, "root", null);
@@ -50,6 +53,7 @@ export function keeperProbe(control: string): Probe<Keeper> {
 }
 
 /**
+ * Parses output like the following. For service managers other than systemd, only the last line is present.
  * ```
  * Restart=on-failure
  * RestartUSec=5s
@@ -58,7 +62,6 @@ export function keeperProbe(control: string): Probe<Keeper> {
  * UnitFileState=enabled
  * may=yes
  * ```
- * Of other keepers the last line alone.
  */
 export function parseKeeper(kind: ServiceControl["kind"], text: string): Keeper {
   const told = pairsOf(text);
@@ -94,7 +97,7 @@ const unitsMs: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-/** `1min 30s 200ms`, as systemctl writes a span. */
+/** Parses a systemd time span such as `1min 30s 200ms`. */
 function spanMs(text: string): number | "unknown" {
   const parts = text.split(" ").map((part) => /^([\d.]+)([a-z]+)$/.exec(part));
   const known = parts.map((part) => Number(part?.[1]) * (unitsMs[part?.[2] ?? ""] ?? Number.NaN));

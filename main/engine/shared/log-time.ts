@@ -1,6 +1,6 @@
 /**
- * Of a log whose lines tell the host's own time without a zone, as log4j and Python write it: what `pattern` finds of a line as day, time
- * and milliseconds.
+ * Creates a timestamp parser for logs in the host's local time without a zone, as log4j and Python write them.
+ * `pattern` must capture the date, the time and the milliseconds.
  */
 export function hostTimeBy(pattern: RegExp): (line: string) => string | null {
   return (line) => {

@@ -12,9 +12,10 @@ import { endHungEffect, startEffect, stopEffect } from "./service";
 import { controlOf, type ServiceControl } from "./service-control";
 
 /**
- * What a member is that does not do its work. `stopped`: its host shows no process. `hung`: proven to stand still, see `notServing`.
- * `silent`: it runs and does not answer this desktop, which proves nothing. `refusing`: it answers, and not with what was asked. `unseen`:
- * cannot be told from here. Only the first two are gone; the others may well be at work.
+ * The state of a member that is not serving. `stopped`: its host has no such process. `hung`: it is confirmed to be
+ * frozen; see `notServing`. `silent`: it runs but does not respond to this computer. `refusing`: it responds with an
+ * error. `unseen`: its state cannot be determined. Only the first two are confirmed down; in the other states it may
+ * still serve clients.
  */
 export type NotServing =
   | { readonly kind: "stopped" }
@@ -23,24 +24,26 @@ export type NotServing =
   | { readonly kind: "refusing"; readonly reason: Sentence }
   | { readonly kind: "unseen"; readonly reason: Sentence };
 
-/** What others than this desktop's own question tell of a member. */
+/** Evidence about a member from sources other than the query that failed. */
 export interface Witnesses {
   readonly liveness: Reading<Liveness>;
   readonly activity: Reading<Activity>;
-  /** Of the look before. */
+  /** The activity reading from the previous poll. */
   readonly activityBefore: Reading<Activity> | undefined;
-  /** Members that have received something from it since the look before. */
+  /** The members that have received data from this member since the previous poll. */
   readonly receivers: readonly string[];
 }
 
 /**
- * The one rule of what proves a member gone, for every engine: its host shows no process; or it answered nobody in two looks, and between them
- * nobody received from it and its processes did nothing at all, so that no client can have been served. What speaks against it is told.
+ * Classifies a member that is not serving, for all engines. It is down only if its host has no such process, or if it
+ * was unresponsive in two polls and, between them, sent no data to other members and used no CPU time. Otherwise the
+ * result includes the evidence that it may be alive.
  */
 export function notServing(engine: MemberEngine, member: string, reason: Sentence, witnesses: Witnesses): NotServing {
   const { liveness, activity, activityBefore, receivers } = witnesses;
   if (liveness.kind !== "value") return { kind: "unseen", reason };
-  // Something answers where its host sees no such process: it was asked for the wrong one, as after an upgrade into another directory.
+  // If the port responds although no matching process was found, the process settings are outdated, for example after
+  // an upgrade into another directory.
   if (liveness.value.kind === "not-running")
     return isAnswer(reason) ? { kind: "refusing", reason } : { kind: "stopped" };
   if (!isSilence(reason) && !liveness.value.isStopped) return { kind: "refusing", reason };
@@ -51,7 +54,8 @@ export function notServing(engine: MemberEngine, member: string, reason: Sentenc
   const seen = standstill(activityBefore, activity);
   switch (seen.kind) {
     case "still":
-      // A question that ended on the way may never have reached it, and an idle server sleeps for seconds.
+      // A query that timed out in SSH may never have reached the server, and an idle server can use no CPU time for
+      // seconds.
       return reason.code === "ssh/deadline" && !liveness.value.isStopped
         ? silent(sentence(`${engine}/silent.once`, { member, pid }))
         : { kind: "hung", pid, reason };
@@ -62,23 +66,23 @@ export function notServing(engine: MemberEngine, member: string, reason: Sentenc
   }
 }
 
-/** Something took the connection at the member's port, whatever it then said or did not say. */
+/** Returns true if the error shows that something accepted the connection on the member's port. */
 export function isAnswer({ code }: Sentence): boolean {
   return /^(?:wire|probe)\//.test(code) && code !== "wire/connection-lost" && code !== "wire/interrupted";
 }
 
-/** A member whose process its host starts and stops. */
+/** A member whose process can be started and stopped on its host. */
 export interface ProcessMember {
   readonly member: string;
   readonly node: string;
   readonly site: { readonly settings: { readonly control: string; readonly account: string } };
   readonly standing: NotServing | { readonly kind: string };
   readonly liveness: Reading<Liveness>;
-  /** Of engines that replace one member by another. */
+  /** The service manager's state; read only by engines that replace one member with another. */
   readonly keeper?: Reading<Keeper>;
 }
 
-/** Members of which it cannot be told what they are. A stopped or hung one was looked at. */
+/** Lists the members whose state is unknown. Stopped and hung members have a known state. */
 export function unknownAmong<M extends ProcessMember>(members: readonly M[]): readonly M[] {
   return members.filter(({ standing }) => isUnknown(standing));
 }
@@ -91,10 +95,10 @@ export function hungPid({ standing }: ProcessMember): number | null {
   return standing.kind === "hung" && "pid" in standing ? standing.pid : null;
 }
 
-/** What a plan is when the snapshot no longer shows what it acts on. */
+/** The empty plan, used if the target is no longer in the snapshot. */
 export const nothingToDo: PlannedSteps = { steps: [], warnings: [], assumptions: [], goal: [] };
 
-/** The conditions that any member's process is held to. */
+/** Creates the process conditions that all engines share. */
 export function processChecks<S>(engine: MemberEngine, memberIn: (now: S, member: string) => ProcessMember | null) {
   return {
     standing: (now: S, { member, standing }: OfMember & { readonly standing: string }) => {
@@ -103,7 +107,7 @@ export function processChecks<S>(engine: MemberEngine, memberIn: (now: S, member
     },
     stopped: (now: S, { member }: OfMember) =>
       memberIn(now, member)?.standing.kind === "stopped" ? null : sentence(`${engine}/not-proven-stopped`, { member }),
-    /** Stopped, and nobody is about to start it. */
+    /** The member is stopped, and its service manager is not about to start it. */
     keptDown: (now: S, { member }: OfMember) => {
       const found = memberIn(now, member);
       if (found?.standing.kind !== "stopped") return sentence(`${engine}/not-proven-stopped`, { member });
@@ -123,7 +127,7 @@ export function processChecks<S>(engine: MemberEngine, memberIn: (now: S, member
   };
 }
 
-/** What every plan rests on: what each member is. */
+/** Returns the current role of each member as conditions, which every plan assumes. */
 export function layout(engine: MemberEngine, members: readonly ProcessMember[]): readonly Condition[] {
   return members.map(({ member, standing }) =>
     sentence(`${engine}/holds.standing`, { member, standing: `${engine}/role.${standing.kind}` }),
@@ -131,8 +135,8 @@ export function layout(engine: MemberEngine, members: readonly ProcessMember[]):
 }
 
 /**
- * Why nothing can be stopped or started on a member. One whose processes its host hides from this login (`hidepid`) would be stopped, and never
- * be seen to be: so it would not be started again.
+ * Returns the reasons why a member cannot be stopped or started. If the host hides its processes from the login user
+ * (`hidepid`), a stop could never be confirmed, so the member would not be started again.
  */
 export function controlObjections(
   engine: MemberEngine,
@@ -148,7 +152,7 @@ export function controlObjections(
   return [sentence(`${engine}/is-masked`, { member, node, back: quote(["systemctl", "unmask", control.unit]) })];
 }
 
-/** How long a member may take to stop and to start. */
+/** The default time limits for stopping and starting a member. */
 const standardTimes = { stopMs: 100_000, startMs: 60_000 };
 const endMs = 30_000;
 
@@ -159,13 +163,13 @@ interface ProcessHolds {
   runs(member: string): Condition;
 }
 
-/** The steps that stop, start and end any member's process. */
+/** Creates the steps that stop, start and kill a member's process. */
 export function processSteps(engine: MemberEngine, holds: ProcessHolds, { stopMs, startMs } = standardTimes) {
   const say = (code: "step.stop" | "step.start" | "step.kill", facts: OfMember | OfProcess): Sentence =>
     sentence(`${engine}/${code}`, { ...facts });
   const starts = ({ site }: ProcessMember): Effect => startEffect(known(engine, site), site.settings.account);
 
-  /** Whatever one is stopped or ended for, it is to run again. */
+  /** The rollback of a stop or kill is always to start the member again. */
   const startedAgain = (target: ProcessMember): Pick<Step, "takesBack" | "undo"> => ({
     takesBack: true,
     undo: {
@@ -175,7 +179,7 @@ export function processSteps(engine: MemberEngine, holds: ProcessHolds, { stopMs
       effect: starts(target),
       deadlineMs: startMs,
       preconditions: [],
-      // How long it takes to stop is its own affair.
+      // The member may still be shutting down, so wait for it.
       awaited: [holds.stopped(target.member)],
       postconditions: [holds.runs(target.member)],
     },
@@ -230,7 +234,7 @@ export function processSteps(engine: MemberEngine, holds: ProcessHolds, { stopMs
     stop,
     start,
     endHung,
-    /** Stops a member that runs, ends one that hangs, and starts it. */
+    /** Stops a running member or kills a hung one, then starts it. */
     restart: (
       target: ProcessMember,
       preconditions: readonly Condition[],
@@ -244,7 +248,7 @@ export function processSteps(engine: MemberEngine, holds: ProcessHolds, { stopMs
   };
 }
 
-/** A member without one has an objection and no plan. */
+/** The fallback is never executed, because a member without a control method has a blocker and gets no plan. */
 function known(engine: MemberEngine, { settings }: ProcessMember["site"]): ServiceControl {
   return controlOf(settings.control) ?? { kind: "systemd", unit: `${engine}.service` };
 }

@@ -7,14 +7,20 @@ import { toldByMajority } from "./told-by-most";
 
 type Level = NonNullable<Detection["level"]>;
 
-/** What a rule sees of one member: facts beside its name, a level of its own where that differs, and the reading that shows it. */
+/**
+ * A rule's result for one member: extra message parameters, an optional level override, and the name of the reading
+ * that is the evidence.
+ */
 interface SeenOfMember<Shown extends string> {
   readonly facts?: Readonly<Record<string, Fact>>;
   readonly level?: Level;
   readonly of?: Shown;
 }
 
-/** Makes rules that look at each member of an engine by itself; the reading `standard` shows what a rule sees unless it names another. */
+/**
+ * Returns a factory for rules that check each member separately. The reading `standard` is the evidence unless a rule
+ * names another.
+ */
 export function ofEachMember<
   Shown extends string,
   M extends { readonly member: string } & Readonly<Record<Shown, { readonly evidence: Evidence }>>,
@@ -48,16 +54,16 @@ export function ofEachMember<
   });
 }
 
-/** What one member answers to a question that all should answer alike. */
+/** One member's value for something on which all members should agree. */
 interface Answer {
   readonly member: string;
-  /** What is compared, and shown unless `shown` says it shorter. */
+  /** The value to compare. It is also displayed unless `shown` gives a shorter form. */
   readonly says: string | number;
   readonly shown?: string | number;
   readonly evidence: string;
 }
 
-/** Makes a rule of a question that members answer differently; those that do not answer count for nothing. */
+/** Creates a rule that fires if members report different values. Members that do not respond are ignored. */
 export function whereAnswersDiffer<S>(
   code: FindingCode,
   level: Level,
@@ -77,7 +83,10 @@ export function whereAnswersDiffer<S>(
   };
 }
 
-/** Makes a rule of members that answer otherwise than most; where no more than half of them agree, that are all. */
+/**
+ * Creates a rule that reports each member whose value differs from the majority's. Without a majority, all members are
+ * reported.
+ */
 export function whoDiffersFromMost<S>(
   code: FindingCode,
   level: Level,
@@ -100,7 +109,7 @@ export function whoDiffersFromMost<S>(
   };
 }
 
-/** Makes the rule that what was not read of a member is not called well. */
+/** Creates a rule that reports a member's failed readings as unknown, so that the member is not shown as healthy. */
 export function wherePartlyRead<S>(
   code: FindingCode,
   read: (snapshot: S) => readonly { readonly member: string; readonly readings: readonly Reading<unknown>[] }[],

@@ -2,7 +2,7 @@ import type { Catalogue, Language } from "../../../contract/i18n/message";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 
-/** Engines whose members are processes, which the shared parts speak of under the engine's own codes. */
+/** The engines whose members are processes. Shared code creates messages for them under each engine's own prefix. */
 export type MemberEngine =
   | "etcd"
   | "kafka"
@@ -15,7 +15,7 @@ export type MemberEngine =
   | "redis-sentinel"
   | "zookeeper"
   | "cassandra";
-/** Those whose members decide by a majority vote. */
+/** The engines whose members decide by majority vote. */
 export type VotingEngine = "etcd" | "kafka" | "zookeeper";
 
 type Messages = Readonly<Record<Language, Catalogue>>;
@@ -23,8 +23,8 @@ type Messages = Readonly<Record<Language, Catalogue>>;
 const forEveryEngine: Messages = { en, "zh-CN": zhCN };
 
 /**
- * An engine's messages with those it shares with others, such as what a stopped process is called. They stand once, in this folder, and are
- * said under the engine's own codes (`role.stopped` as `etcd/role.stopped`); where the engine has words of its own, these are said.
+ * Merges an engine's messages with the shared ones. Shared messages are defined once in this folder and get the
+ * engine's prefix (`role.stopped` becomes `etcd/role.stopped`). The engine's own messages take precedence.
  */
 export function withSharedMessages(engine: MemberEngine, own: Messages, ...shared: readonly Messages[]): Messages {
   const under = (language: Language): Catalogue =>

@@ -1,11 +1,11 @@
-/** From how much more than usual on a figure is worth a word, alike in every engine. */
+/** The minimum rise above the baseline that counts as an anomaly, shared by all engines. */
 export const notableRise = {
   lagBytes: 64 * 2 ** 20,
   lagMs: 10_000,
   connections: 100,
-  /** Requests, sessions or tasks. */
+  /** The number of waiting requests, sessions or tasks. */
   waiting: 10,
-  /** To write a log to its disk. */
+  /** The time to write a log record to disk. */
   writeMs: 10,
   answerMs: 20,
 } as const;

@@ -2,10 +2,10 @@ import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { Condition, PlannedSteps, RecoveryAction, Step } from "../engine";
 import { nothingToDo } from "./member-process";
 
-/** The only target there is: the whole cluster. */
+/** A rolling recovery has a single target: the whole cluster. */
 const everyone = "all";
 
-/** What is done to one member. It is planned only where nothing speaks against any turn. */
+/** One member's part of a rolling operation. It is planned only if no member has a blocker. */
 export interface Turn {
   readonly member: string;
   readonly objections: readonly Sentence[];
@@ -14,18 +14,24 @@ export interface Turn {
 
 interface InTurn<S> {
   readonly action: string;
-  /** Of all members, who leads last. */
+  /** Returns the turns of all members, with the leader last. */
   readonly turns: (snapshot: S) => readonly Turn[];
-  /** What is so between any two turns, whoever leads by then. Left out where roles stay: then it is the goals of all turns. */
+  /**
+   * The condition that must hold between turns, regardless of which member leads. If omitted, the goals of all turns
+   * are used, which requires roles to stay the same.
+   */
   readonly between?: { readonly holds: () => Condition; readonly check: (snapshot: S) => Sentence | null };
 }
 
-/** Marks steps as one member's turn: a run is stopped between two turns only, and can go on with those that are left. */
+/**
+ * Marks steps as belonging to one member. A run can be stopped only between members and can later resume with the
+ * remaining ones.
+ */
 export function turnOf(member: string, steps: readonly Step[]): readonly Step[] {
   return steps.map((step) => ({ ...step, turnOf: member }));
 }
 
-/** Turns that are what a recovery does to each of these targets, with its objections. */
+/** Builds one turn per target from a single-member recovery, including its blockers. */
 export function turnsBy<S>(
   one: RecoveryAction<S>,
   snapshot: S,
@@ -40,7 +46,7 @@ export function turnsBy<S>(
   }));
 }
 
-/** The turn of a leader: the first possible of the `ways` to hand its role over, then its restart. */
+/** Builds the leader's turn: the first unblocked handover in `ways`, followed by its restart. */
 export function leadersTurn(
   member: string,
   ways: readonly Turn[],
@@ -58,7 +64,10 @@ export function leadersTurn(
   };
 }
 
-/** Gives every member its turn. The next is begun only while all is well again, so it stops at the first that does not come back. */
+/**
+ * Creates a recovery that processes the members one at a time. Each turn starts only when the cluster is healthy, so
+ * the run stops at the first member that does not recover.
+ */
 export function oneAfterTheOther<S>({ action, turns, between }: InTurn<S>): RecoveryAction<S> {
   return {
     action,
@@ -92,7 +101,10 @@ function gated(steps: readonly Step[], well: readonly Condition[]): readonly Ste
   }));
 }
 
-/** Servers by their rack, each rack where its last server stands in the list; one without a rack is one of its own. */
+/**
+ * Groups servers by rack, ordering the racks by the position of their last server. A server without a rack forms its
+ * own group.
+ */
 export function byRack<M>(members: readonly M[], rackOf: (one: M) => string | null): readonly (readonly M[])[] {
   const racks = new Map<string | M, readonly M[]>();
   for (const one of members) {
@@ -104,7 +116,7 @@ export function byRack<M>(members: readonly M[], rackOf: (one: M) => string | nu
   return [...racks.values()];
 }
 
-/** As the fact of a condition. */
+/** Formats the member names as the parameter of a condition. */
 export function namesIn(rack: readonly { readonly member: string }[]): { readonly members: string } {
   return { members: rack.map(({ member }) => member).join(", ") };
 }

@@ -1,32 +1,40 @@
 import type { Code, Sentence } from "../../../contract/i18n/message";
 
-/** Builds snapshots from the cluster's real readings. Nothing is sent to a host. */
+/** Builds simulated snapshots from the cluster's real readings. Nothing is sent to a host. */
 export interface Simulator<S> {
   readonly now: S;
   /**
-   * These members' processes are gone and their hosts still answer. The other members' readings are unchanged. `liveness` holds the fields
-   * that the engine's liveness probe reports only for a stopped server.
+   * Simulates these members' processes having exited while their hosts stay reachable. Other members' readings are
+   * unchanged. `liveness` contains the fields that the engine's liveness probe reports only for a stopped server.
    */
   kill(members: readonly string[], liveness?: object): S;
-  /** These members' hosts do not answer. */
+  /** Simulates these members' hosts being unreachable. */
   disconnect(members: readonly string[]): S;
 }
 
 export interface Outage<S> {
-  /** Completes "simulated: ...". */
+  /** The description of the simulated outage. */
   readonly scenario: Sentence;
   readonly snapshot: S;
-  /** The recoveries that must work in it: on `targets`, or else on every target that they offer. */
+  /** The recoveries that must work during this outage, on `targets` or, by default, on every target that they offer. */
   readonly recoveries: readonly { readonly action: string; readonly targets?: readonly string[] }[];
 }
 
-/** What the preflight check plans for an engine. Recoveries of the automatic kind `start` are checked for each member without any entry. */
+/**
+ * Describes what the preflight check plans for an engine. Recoveries of the automatic kind `start` are always checked
+ * for each member and need not be listed.
+ */
 export interface PreflightSupport<S> {
-  /** Recoveries that must be possible on a healthy cluster, so that any objection is something missing. */
+  /** Recoveries that must be possible on a healthy cluster, so any blocker indicates a setup problem. */
   readonly routine: readonly string[];
-  /** Objections that only say "hand over the leading role first". Such a target is not counted as blocked. */
+  /**
+   * Blockers that only require moving the leader role first. A target with such a blocker does not count as blocked.
+   */
   readonly roleObjections?: readonly Code[];
-  /** Pure. The outages that its other recoveries are for, including what the surviving members would then report. `T` is for wrappers that add to the snapshot. */
+  /**
+   * Returns the simulated outages for the engine's other recoveries, including what the surviving members would report.
+   * `T` allows wrappers to extend the snapshot.
+   */
   outages?<T extends S>(simulator: Simulator<T>): readonly Outage<T>[];
 }
 

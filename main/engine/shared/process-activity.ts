@@ -2,19 +2,23 @@ import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
 import { livenessScript, type WantedProcess } from "./process-liveness";
 
-/** Whether the processes of a member that answers nobody still do anything, by their host's own count. */
+/** The CPU usage and connections of an unresponsive member's processes, as counted by its host. */
 export interface Activity {
   readonly pid: number;
-  /** Microseconds on a processor since they started, children and threads included: it stands still only while all of them do. */
+  /**
+   * The total CPU time in microseconds, including children and threads. It stays constant only if all of them are idle
+   * or frozen.
+   */
   readonly ranMicroseconds: number;
-  /** Clients connected to its port. */
+  /** The number of clients connected to the member's port. */
   readonly clientCount: number;
 }
 
 /**
- * Defines the shell function `activity PID PORT`, of builtins only. `schedstat` is one line, `run-time wait-time times-run` in nanoseconds: the
- * time and not the times, because a script that never ends may have a processor to itself and is then given it but once. All are 0 where the
- * kernel does not count. `children` has no newline at its end, which `read` takes for an error.
+ * Defines the shell function `activity PID PORT`, using only builtins. `schedstat` contains `run-time wait-time
+ * times-run`, with times in nanoseconds. The run time is used because a busy loop on its own CPU is scheduled only
+ * once. All values are 0 if the kernel does not collect them. `children` has no trailing newline, so `read` reports an
+ * error for it.
  */
 const activityFunction = `activity() { pid=$1 port=$2 runs=0 next=$1
  while [ "$next" ]; do found=
@@ -29,16 +33,14 @@ const activityFunction = `activity() { pid=$1 port=$2 runs=0 next=$1
   case $from:$state in *:$port:01) clients=$((clients+1)) ;; esac; done <"$table"; done
  echo "activity $pid $runs $clients"; }`;
 
-/** The script's line about one process; \`pid\` is a word of the shell that names it. */
+/** Builds the script that prints the activity of one process. `pid` is a shell expression for its PID. */
 export function activityScript(pid: string, port: number): string {
   return `{ ${activityFunction}\nactivity ${pid} ${port.toString(16).toUpperCase().padStart(4, "0")}; } 2>/dev/null`;
 }
 
 /**
- * ```
- * activity 214 90311 12
- * ```
- * `hidden` where the host does not count, or not for this login.
+ * Parses a line such as `activity 214 90311 12`. The output is `hidden` if the kernel has no statistics or the login
+ * user cannot read them.
  */
 export function parseActivity(text: string): Activity {
   const line = text.trim();
@@ -48,13 +50,13 @@ export function parseActivity(text: string): Activity {
   return { pid: Number(found[1]), ranMicroseconds: Number(found[2]), clientCount: Number(found[3]) };
 }
 
-/** The probe of a member whose process is found as its liveness is. */
+/** Creates the activity probe for a member, locating its process in the same way as the liveness probe. */
 export function activityProbe(wanted: WantedProcess, port: number): Probe<Activity> {
   const script = activityBehind("process", livenessScript(wanted), port);
   return { ask: { kind: "read", script }, parse: parseActivity, asked: "when-silent" };
 }
 
-/** The script on the process that another one names in its line `<word> <pid> …`. */
+/** Builds a script that prints the activity of the process that `script` reports in a line `<word> <pid> …`. */
 export function activityBehind(word: string, script: string, port: number): string {
   return `found=; while read -r word number _; do [ "$word" = ${word} ] && found=$number; done <<END
 $(${script})
@@ -62,14 +64,14 @@ END
 [ -z "$found" ] || ${activityScript('"$found"', port)}`;
 }
 
-/** Two looks further apart than this say nothing of what went on between them. */
+/** Polls further apart than this are not compared. */
 const longestGapMs = 120_000;
 
-/** What two looks at a silent member's processes show. */
+/** The result of comparing two activity readings of an unresponsive member. */
 export type Standstill =
   | { readonly kind: "still" }
   | { readonly kind: "working"; readonly clientCount: number }
-  /** It was looked at once, or nothing was counted. */
+  /** There is only one usable reading, or the host has no statistics. */
   | { readonly kind: "unproven" };
 
 export function standstill(before: Reading<Activity> | undefined, now: Reading<Activity>): Standstill {

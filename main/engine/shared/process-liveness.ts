@@ -5,33 +5,35 @@ import { quote } from "../../ssh/quote";
 import { listCommandFragments, ownsProcessScript } from "./control/identity";
 import { controlOf } from "./service-control";
 
-/** Whether a member's process runs, by its host's own word, whatever the service answers. */
+/** Whether a member's process is running according to its host, regardless of whether the service responds. */
 export type Liveness =
   | { readonly kind: "not-running" }
   | {
       readonly kind: "running";
       readonly pid: number;
-      /** Stopped by a signal: it holds its ports and answers nobody. */
+      /** True if a signal has suspended the process. It keeps its ports open but does not respond. */
       readonly isStopped: boolean;
-      /** Null where the host tells no age. */
+      /** The time since the process started; null if the host does not report it. */
       readonly ageMs: number | null;
     };
 
 export interface WantedProcess {
-  /** As in /proc/<pid>/comm. */
+  /** The process name, as in /proc/<pid>/comm. */
   readonly name: string;
-  /** Each must stand in its command line. */
+  /** Strings that must all appear in the command line. */
   readonly words: readonly string[];
-  /** What starts and stops it, as kept in the member's settings; tells processes of one name apart. */
+  /** The member's `control` setting, which distinguishes processes that have the same name. */
   readonly control: string;
 }
 
-/** Builtins only. The command line reads as one word, because a shell's `read` drops the zero bytes between arguments. */
+/**
+ * Uses only shell builtins. The command line is read as one word, because `read` drops the NUL bytes between arguments.
+ */
 export function livenessScript(wanted: WantedProcess): string {
   return `${ofEachProcess(wanted, 'line=; read -r line <"$p/stat" && echo "process $line"')}\n${uptimeScript}`;
 }
 
-/** A script that runs these lines for each such process, with its directory of /proc in `$p`. */
+/** Builds a script that runs `script` for each matching process, with its /proc directory in `$p`. */
 export function ofEachProcess({ name, words, control }: WantedProcess, script: string): string {
   const kept = controlOf(control);
   const lines = [...words, ...listCommandFragments(kept)].map(
@@ -44,7 +46,9 @@ ${[...lines, ...(owns === null ? [] : [`${owns} || continue`])].map((line) => ` 
 done 2>/dev/null`;
 }
 
-/** What ages of processes are told by; `hidden` where the login does not see those of others. */
+/**
+ * Prints the data needed to compute process ages, or `hidden` if the login user cannot see other accounts' processes.
+ */
 export const uptimeScript = `read -r line </proc/uptime; echo "uptime $line"
 if [ -r /proc/1/stat ]; then read -r line </proc/1/stat; echo "first $line"; else echo hidden; fi`;
 
@@ -71,7 +75,10 @@ export function parseLiveness(text: string): Liveness {
   };
 }
 
-/** How long the process of a stat line runs, by the `uptime` and `first` lines that were read with it; null where they tell nothing. */
+/**
+ * Computes a process's age from its stat line and the accompanying `uptime` and `first` lines; null if they are not
+ * enough.
+ */
 export function processAgeMs(statLine: string, lines: readonly string[]): number | null {
   const uptime = uptimeTicks(lines);
   return uptime === null ? null : ageOf(uptime, startedTicks(statLine), firstTicks(lines));
@@ -92,7 +99,10 @@ function firstTicks(lines: readonly string[]): number | null {
   return line === undefined ? null : startedTicks(line);
 }
 
-/** In a container that has an uptime of its own, processes still count from the machine's boot: there its first process tells the difference. */
+/**
+ * A container may have its own uptime while start times still count from the machine's boot. The start time of PID 1
+ * then gives the offset.
+ */
 function ageOf(uptimeTicks: number, started: number, first: number | null): number | null {
   if (uptimeTicks >= started) return (uptimeTicks - started) * 10;
   const age = first === null ? -1 : uptimeTicks - (started - first);
@@ -105,7 +115,7 @@ type Process =
   | { readonly kind: "not-running" }
   | { readonly kind: "running"; readonly pid: number; readonly ageMs: number | null };
 
-/** Two looks in a row saw different processes, and each was young: it ends and is started again and again. */
+/** Returns true if two consecutive polls saw different, recently started processes, which indicates a crash loop. */
 export function keepsRestarting(before: Reading<Process> | undefined, now: Reading<Process>): boolean {
   if (before?.kind !== "value" || now.kind !== "value") return false;
   const [one, other] = [before.value, now.value];

@@ -1,15 +1,15 @@
-/** What losing whole hosts would mean for a majority. */
+/** How many whole hosts can fail before the quorum is lost. */
 export interface HostsToLose {
-  /** Hosts that hold at least one voter. */
+  /** The number of hosts that have at least one voter. */
   readonly has: number;
   readonly needs: number;
-  /** How many may go, the ones with most voters first. */
+  /** How many hosts can fail, assuming that those with the most voters fail first. */
   readonly tolerates: number;
-  /** The host with most voters, where one holds more than the others; null where all hold alike. */
+  /** The host with the most voters; null if there is a tie. */
   readonly greatest: string | null;
 }
 
-/** Pure. `voters` names the host of each voter that is proven to take part; `needs` is the majority of those configured. */
+/** `voters` lists the host of each voter that is confirmed to be participating. `needs` is the quorum size. */
 export function hostsToLose(voters: readonly string[], needs: number): HostsToLose {
   const counts = new Map<string, number>();
   for (const host of voters) counts.set(host, (counts.get(host) ?? 0) + 1);

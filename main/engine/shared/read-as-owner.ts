@@ -6,8 +6,9 @@ import { runElevated } from "./control/host-access";
 const limits = { deadlineMs: 15_000, maxBytes: 4 << 20 };
 
 /**
- * Runs a script that reads a server's files: as the login, and if its output is incomplete, as the server's account through sudo.
- * A container's files need root. `problems` has the sudoers line if that was needed and not allowed. Throws SshError.
+ * Runs a script that reads a server's files, first as the login user and, if the output is incomplete, through sudo as
+ * the server's account (or root for a container). If sudo was needed but refused, `problems` contains the missing
+ * sudoers line. Throws SshError.
  */
 export async function readAsOwner(
   access: NodeAccess,

@@ -4,8 +4,9 @@ cp -a "$file" "$new" && awk "$program" "$@" <"$file" >"$new" && mv -f "$new" "$f
 rm -f "$new"; exit 1`;
 
 /**
- * Replaces a file, or the one it links to, at once by what an awk program makes of it: a disk that is full, or a program that fails, leaves the
- * old one. The new one has its owner and mode. The program finds `words` as they are in `word`, from 1 on.
+ * Builds a command that atomically replaces a file, or its symlink target, with the output of an awk program. The owner
+ * and mode are preserved, and a full disk or a failing program leaves the old file intact. The program receives `words`
+ * unchanged in the array `word`, starting at index 1.
  */
 export function rewriteFile(file: string, program: string, words: readonly string[]): readonly [string, ...string[]] {
   const takesWords = "BEGIN { while (ARGC > 1) { ARGC--; word[ARGC] = ARGV[ARGC] } }";

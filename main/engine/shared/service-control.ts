@@ -7,7 +7,10 @@ import {
 
 export type { Container, DirectControl, Launch, Manager, ServiceControl, Unit } from "../../../contract/model/control";
 
-/** The text stored in a member's settings: `systemd:redis-server.service`, `plain:["/usr/bin/etcd"] {…}`, `container:{…}`. */
+/**
+ * Serializes a control method for the member's settings, such as `systemd:redis-server.service`,
+ * `plain:["/usr/bin/etcd"] {…}` or `container:{…}`.
+ */
 export function controlText(control: ServiceControl): string {
   const { kind, ...fields } = control;
   switch (control.kind) {
@@ -33,7 +36,7 @@ export function controlText(control: ServiceControl): string {
   }
 }
 
-/** Parses a stored control text. Returns null if the text names no control. */
+/** Parses a serialized control method. Returns null if the text is empty or invalid. */
 export function controlOf(text: string): ServiceControl | null {
   const [, kind, rest] = /^([a-z]+):(.+)$/s.exec(text) ?? [];
   if (rest === undefined) return null;
@@ -57,19 +60,19 @@ function parsePlain(text: string): object {
   return { ...launch, argv: JSON.parse(text.slice(0, end + 1)) as unknown };
 }
 
-/** Returns what discovery found, below the operator's commands and a cluster manager. */
+/** Returns the discovered control method, unwrapping the operator's commands and any cluster manager. */
 export function findDirectControl(control: ServiceControl | null): DirectControl | null {
   return control?.kind === "commands" || control?.kind === "managed" ? findDirectControl(control.found) : control;
 }
 
-/** The settings that every engine with a `control` setting gets for the operator's own commands. */
+/** The settings for the operator's own commands, added to every engine that has a `control` setting. */
 export const commandSettings = {
   stopCommand: { kind: "text", default: "" },
   startCommand: { kind: "text", default: "" },
   commandAccount: { kind: "text", default: "" },
 } as const;
 
-/** Folds the operator's commands into the control text, so that engines need not know about them. */
+/** Merges the operator's commands into the serialized control method, so that engines need not know about them. */
 export function applyOperatorCommands(control: string, settings: Readonly<Record<string, unknown>>): string {
   const read = (name: keyof typeof commandSettings): string => {
     const value = settings[name];

@@ -22,12 +22,12 @@ export function startEffect(control: ServiceControl, account: string): Effect {
   return controlEffect(startCommand(control, account), "start", control, account);
 }
 
-/** Stops the server in its own orderly way. `pid` is 0 if it is not known. */
+/** Stops the server gracefully. `pid` is 0 if it is unknown. */
 export function stopEffect(control: ServiceControl, account: string, pid: number): Effect {
   return controlEffect(stopCommand(control, account, pid), "stop", control, account, pid);
 }
 
-/** Keeps a replaced server down. `hungPid` is its process if it still runs. `startEffect` reverses the fence. */
+/** Fences a replaced server. `hungPid` is its PID if it is still running. `startEffect` removes the fence. */
 export function fenceEffect(control: ServiceControl, account: string, hungPid: number | null = null): Effect {
   return controlEffect(fenceCommand(control, account, hungPid), "fence", control, account, hungPid ?? 0);
 }
@@ -39,7 +39,7 @@ export function endHungEffect(control: ServiceControl | null, account: string, p
     : controlEffect(killCommand(control, account, pid), "kill", control, account, pid);
 }
 
-/** True if the control has a service manager, or a command of the operator, that can be asked to keep the server down. */
+/** Returns true if a service manager or an operator's command can keep the server stopped. */
 export function canFence(control: ServiceControl | null): control is ServiceControl {
   switch (control?.kind) {
     case "systemd":
@@ -63,7 +63,7 @@ export function canFence(control: ServiceControl | null): control is ServiceCont
   }
 }
 
-/** Stands in for a command that does not exist. The planner refuses the plan before it is shown. */
+/** A placeholder for an unsupported operation. The planner rejects such a plan before it is shown. */
 const refused: Command = { argv: ["false"] };
 
 export function startCommand(control: ServiceControl, account: string): Command {
@@ -127,7 +127,7 @@ function killCommand(control: ServiceControl, account: string, pid: number): Com
     case "systemd":
       return unitScript(control, `ctl stop --no-block "$1"; ${killWithChildren(2)}; ctl stop "$1"`, String(pid));
     case "supervisor":
-      // supervisor sends SIGKILL only after `stopwaitsecs`; the kill saves that time.
+      // supervisor sends SIGKILL only after `stopwaitsecs`, so kill the process directly to avoid the wait.
       return shell(`supervisorctl stop "$1" & sleep 1; ${killWithChildren(2)}; wait`, control.program);
     case "runit":
       return shell(`sv -w 0 down "$1"; ${killWithChildren(2)}; sv -w 7 down "$1"`, control.directory);

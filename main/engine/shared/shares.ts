@@ -4,12 +4,12 @@ import { sentence } from "../../../contract/i18n/message";
 import { known, missing, none, numberOf } from "./figure-of";
 
 interface Goal {
-  /** Largest allowed ratio of the greatest share to the mean; null where none is asked for. */
+  /** The largest allowed ratio of the largest share to the mean; null if there is no limit. */
   readonly tolerance: number | null;
   readonly plan?: BalancePlan | null;
 }
 
-/** Pure. Judges how evenly something is shared out among members; without a goal it is only shown. */
+/** Evaluates how evenly a resource is distributed among members. Without a tolerance, the result is informational. */
 export function shareOut<M extends { readonly member: string }>(
   measure: string,
   unit: Unit,
@@ -31,7 +31,10 @@ export function shareOut<M extends { readonly member: string }>(
   return { measure, unit, goal: tolerance === null ? "shown" : "better", tolerance, shares, skew, verdict, plan };
 }
 
-/** Greatest share over mean. A share that is missing makes the skew missing: it could be the greatest. Nothing at all is shared out evenly. */
+/**
+ * Returns the ratio of the largest share to the mean. If any share is missing, the skew is missing, because that share
+ * could be the largest. If the total is zero, the skew does not apply.
+ */
 export function skewOf(amounts: readonly Figure[]): Figure {
   const gap = amounts.find((amount) => amount.state === "missing");
   if (gap !== undefined) return missing(sentence("assess/share-missing"), gap.evidence);

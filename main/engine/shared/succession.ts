@@ -2,21 +2,24 @@ import type { IfGone } from "../../../contract/model/tolerance";
 import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { MemberEngine } from "./messages";
 
-/** One member that takes the writes, and copies of which some could take its place. */
+/** A leader and its replicas, some of which could replace it. */
 export interface Succession {
   readonly leader: string;
   readonly copies: readonly string[];
-  /** Copies that could take over now, the best first. */
+  /** The replicas that could take over now, best first. */
   readonly heirs: readonly string[];
-  /** Whether a copy could not be read that may be an heir too: then nobody can say that there is none. */
+  /** True if an unreadable replica might also be a candidate, so the absence of candidates cannot be confirmed. */
   readonly mayMiss: boolean;
-  /** How far an heir is behind, null where that is not told; left out where a takeover loses nothing. */
+  /** Returns a candidate's replication lag, or null if it is unknown. Omitted if a failover cannot lose data. */
   readonly lagBytesOf?: (heir: string) => number | null;
-  /** For so long the others wait for a leader that is silent, by their settings. */
+  /** How long the other members are configured to wait for an unresponsive leader. */
   readonly waitedMs?: number | undefined;
 }
 
-/** Where one takes over by itself, `ofLeader` is left out; else it says what happens instead while there is an heir. */
+/**
+ * Predicts the impact of losing the leader or any replica. Omit `ofLeader` if failover is automatic; otherwise it
+ * describes what happens when the leader fails and a candidate exists.
+ */
 export function successionIfGone(
   engine: MemberEngine,
   { leader, copies, heirs, mayMiss, lagBytesOf, waitedMs }: Succession,
@@ -43,7 +46,10 @@ export function successionIfGone(
   return [{ member: leader, ...(ofLeader ?? { level: "ok", outcome: byItself }), notes }, ...followers];
 }
 
-/** By the one that is furthest behind of those who may take over. That it has everything now promises nothing of the next write. */
+/**
+ * Describes the potential data loss, using the candidate with the largest lag. Zero lag now does not guarantee that
+ * later writes are safe.
+ */
 export function lossOf(engine: MemberEngine, lagsBytes: readonly (number | null)[]): Sentence {
   const told = lagsBytes.filter((one) => one !== null);
   if (told.length < lagsBytes.length) return sentence(`${engine}/gone.loss-unknown`);

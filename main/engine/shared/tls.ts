@@ -1,12 +1,12 @@
 import type { Tls } from "../../probe/probe";
 import type { DiscoveryAsk, SettingFields, Site } from "../engine";
 
-/** How TLS is spoken with a member. */
+/** The TLS settings for connecting to a member. */
 export const tlsSettings = {
   tls: { kind: "flag", default: false },
-  /** The name its certificate must be for; empty where that is not looked at. */
+  /** The name that the server's certificate must match; empty to skip that check. */
   serverName: { kind: "text", default: "" },
-  /** Files of this desktop, or behind `host:` of the member's own host; empty for none. */
+  /** File paths on this computer, or on the member's host if prefixed with `host:`. Empty if unused. */
   caFile: { kind: "text", default: "" },
   certFile: { kind: "text", default: "" },
   keyFile: { kind: "text", default: "" },
@@ -18,12 +18,17 @@ export function tlsOf({ tls, serverName, caFile, certFile, keyFile }: TlsSetting
   return tls ? { serverName, caFile, certFile, keyFile } : null;
 }
 
-/** What a discovery begins with: what the person gave, and no TLS until the service shows that it takes nothing else. */
+/**
+ * Returns the initial settings for discovery: the user's certificate and key, with TLS off until the service requires
+ * it.
+ */
 export function givenTls({ given }: DiscoveryAsk): TlsSettings {
   return { tls: false, serverName: "", caFile: "", certFile: given.certFile, keyFile: given.keyFile };
 }
 
-/** Asks in the clear, and over TLS where the service takes nothing else. Throws what the last try throws. */
+/**
+ * Tries a plaintext connection first and retries with TLS if the service requires it. Throws the last attempt's error.
+ */
 export async function inClearOrTls<T>(ask: DiscoveryAsk, attempt: (tls: boolean) => Promise<T>): Promise<T> {
   try {
     return await attempt(false);

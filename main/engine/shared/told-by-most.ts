@@ -1,13 +1,13 @@
-/** What one member tells of a thing that all of them should tell alike, such as the layout of the cluster. */
+/** One member's report of something on which all members should agree, such as the cluster layout. */
 export interface Account<T> {
   readonly says: T;
-  /** Equal where two tell the same. */
+  /** The comparison key, which is equal for equal reports. */
   readonly text: string;
-  /** Its term or epoch: of two things that equally many tell, the newer counts. */
+  /** The report's term or epoch. In a tie, the newer report wins. */
   readonly epoch: number;
 }
 
-/** Pure. What most members tell; null where nobody tells anything. A single odd one is never believed against two others. */
+/** Returns the value that the most members report; null if there are no reports. */
 export function toldByMost<T>(accounts: readonly Account<T>[]): T | null {
   const alike = new Map<string, { readonly says: T; readonly count: number; readonly epoch: number }>();
   for (const { says, text, epoch } of accounts) {
@@ -22,7 +22,7 @@ export function toldByMost<T>(accounts: readonly Account<T>[]): T | null {
   return most?.says ?? null;
 }
 
-/** What more than half of them tell; null where no such half is. */
+/** Returns the value that more than half of the members report; null if there is none. */
 export function toldByMajority(told: readonly string[]): string | null {
   return told.find((one) => told.filter((other) => other === one).length * 2 > told.length) ?? null;
 }

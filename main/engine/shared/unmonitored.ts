@@ -3,14 +3,17 @@ import type { HealthRule } from "../engine";
 
 /** A member that the engine reports and that is not in the inventory. */
 export interface UnmonitoredMember {
-  /** The engine's name for it, unique in the cluster; its address if it has none. */
+  /** The engine's name for the member, unique in the cluster, or its address if it has no name. */
   readonly name: string;
   /** Host or `host:port`, as reported. */
   readonly address: string;
   readonly evidence: readonly EvidenceId[];
 }
 
-/** The finding "the engine reports a member that Evenkeel does not monitor". Every engine has one such rule. */
+/**
+ * Creates the rule that detects members that the engine reports but Evenkeel does not monitor. Every engine has one
+ * such rule.
+ */
 export function createUnmonitoredRule<S>(find: (snapshot: S) => readonly UnmonitoredMember[]): HealthRule<S> {
   return markUnmonitoredRule<S>({
     code: "discover/MemberNotMonitored",
@@ -24,7 +27,10 @@ export function createUnmonitoredRule<S>(find: (snapshot: S) => readonly Unmonit
   });
 }
 
-/** For an engine with its own code for that finding. The window offers "Discover again" and "Add a server" beside a marked finding. */
+/**
+ * Marks an engine's own rule as detecting unmonitored members. The UI offers "Discover again" and "Add a server" next
+ * to its findings.
+ */
 export function markUnmonitoredRule<S>(rule: HealthRule<S>): HealthRule<S> {
   return { ...rule, findsUnmonitored: true };
 }

@@ -23,11 +23,11 @@ export interface VersionSupport<S> {
   /** By display name, such as `Redis` and `Valkey`. */
   readonly products: Readonly<Record<string, ProductVersions>>;
   /**
-   * Pure. Every version that a server or its files report. A member that reports none is left out and never given a default, so while
-   * the leader is down the remaining members decide.
+   * Lists every version that a server or its files report. A member that reports none is omitted and never given a
+   * default, so the remaining members decide while the leader is down.
    */
   reported(snapshot: S): readonly ReportedVersion[];
-  /** Pure. True if the recovery does the same on every version, as starting a stopped server does. */
+  /** Returns true if the recovery works the same on every version, such as starting a stopped server. */
   isVersionIndependent(action: string, target: string, snapshot: S): boolean;
 }
 
@@ -68,7 +68,7 @@ function findOutOfRange<S>(support: VersionSupport<S>, snapshot: S, use: keyof P
   });
 }
 
-/** Why no version-dependent recovery can be planned; empty if the versions allow them. */
+/** Returns the reasons why version-dependent recoveries cannot be planned; empty if the versions are supported. */
 export function listVersionBlockers<S>(support: VersionSupport<S>, snapshot: S): readonly Sentence[] {
   if (support.reported(snapshot).length === 0) return [sentence("discover/version-unknown")];
   return findOutOfRange(support, snapshot, "recovers").map(({ facts }) =>
@@ -76,7 +76,10 @@ export function listVersionBlockers<S>(support: VersionSupport<S>, snapshot: S):
   );
 }
 
-/** A version that is read but not recovered is no finding: the cluster is healthy, and the recoveries and the preflight check say so. */
+/**
+ * A version that supports monitoring but not recoveries raises no finding, because the cluster is healthy. The
+ * recoveries and the preflight check report that limit.
+ */
 export function createVersionRule<S>(support: VersionSupport<S>) {
   return {
     code: "discover/VersionUnsupported",

@@ -9,21 +9,21 @@ interface Voter {
   readonly node: string;
 }
 
-/** How a cluster that decides by a majority of its voters is read. */
+/** Accessors for the snapshot of a cluster that decides by majority vote. */
 export interface Voting<S> {
-  /** Of the voters that are configured, the dead among them; 0 where nobody tells. */
+  /** Returns the number of configured voters, including those that are down; 0 if unknown. */
   voters(now: S): number;
-  /** Null where a majority is not counted by heads, or nobody tells of whom. */
+  /** Returns the quorum size; null if the voters are unknown or the quorum is not a simple majority. */
   quorum(now: S): number | null;
-  /** Voters proven to follow the one leader closely, the leader among them. */
+  /** Returns the leader and the voters that are confirmed to be in sync with it. */
   inSync(now: S): readonly Voter[];
-  /** All that say they lead. */
+  /** Returns all members that report being the leader. */
   leaders(now: S): readonly Voter[];
-  /** Whether a member could not be read that may be in sync too. */
+  /** Returns true if an unreadable member might also be in sync. */
   mayMiss(now: S): boolean;
 }
 
-/** How many voters may fail before no majority is left; null where the readings that would tell are missing. */
+/** Returns how many voters can fail before the quorum is lost; null if the required readings are missing. */
 export function tolerated<S>({ quorum, inSync, mayMiss }: Voting<S>, now: S): number | null {
   const needs = quorum(now);
   if (needs === null) return null;
@@ -31,7 +31,7 @@ export function tolerated<S>({ quorum, inSync, mayMiss }: Voting<S>, now: S): nu
   return has < needs && mayMiss(now) ? null : has - needs;
 }
 
-/** The conditions on the vote of any such cluster. */
+/** Creates the leader and quorum conditions that all such clusters share. */
 export function votingChecks<S>(engine: VotingEngine, { voters, quorum, inSync, leaders }: Voting<S>) {
   const soleLeader = (now: S): string | null => {
     const [first, ...others] = leaders(now);
@@ -48,7 +48,7 @@ export function votingChecks<S>(engine: VotingEngine, { voters, quorum, inSync, 
       const leader = soleLeader(now);
       return leader !== null && leader !== member ? null : sentence(`${engine}/no-other-leader`, { member });
     },
-    /** The voters in sync make a majority also when this one does not. */
+    /** The in-sync voters still form a quorum without this member. */
     majorityWithout: (now: S, { member }: OfMember): Sentence | null => {
       const needs = quorum(now);
       const others = inSync(now).filter((one) => one.member !== member).length;
@@ -63,7 +63,7 @@ export function votingChecks<S>(engine: VotingEngine, { voters, quorum, inSync, 
   };
 }
 
-/** What may still fail: counted on voters proven in sync, against a majority of those that are configured. */
+/** Computes the fault tolerance by comparing the confirmed in-sync voters with the quorum size. */
 export function votingTolerance<S>(
   engine: VotingEngine,
   voting: Voting<S>,
@@ -96,7 +96,7 @@ export function votingTolerance<S>(
   ];
 }
 
-/** Any one of the voters that take part now may end; who else is there has no say. */
+/** Predicts the impact of losing each in-sync voter. Other members do not affect the quorum. */
 export function votingIfGone<S>(
   engine: VotingEngine,
   voting: Voting<S>,
@@ -109,7 +109,7 @@ export function votingIfGone<S>(
   const voters = voting.inSync(now).map(({ member }) => member);
   return voters.flatMap((member): readonly IfGone[] => {
     const isMajorityLeft = voters.filter((one) => one === member || ended.has(one)).length <= spare;
-    // One that could not be read may take part as well: then nobody can say that no majority would be left.
+    // An unreadable member may also be voting, so the loss of quorum cannot be confirmed.
     if (!isMajorityLeft && voting.mayMiss(now)) return [];
     if (!isMajorityLeft) return [{ member, level: "critical", outcome: sentence(`${engine}/gone.no-majority`) }];
     const others = sentence(leaders.has(member) ? `${engine}/gone.elects` : `${engine}/gone.others`);

@@ -1,7 +1,9 @@
 import type { WitnessTable } from "../../../contract/model/consistency";
 import type { Figure } from "../../../contract/model/figure";
 
-/** Pure. Witnesses are compared with what most of them say; a silent one leaves the claim unproven, never upheld. */
+/**
+ * Compares each member's value with the most common one. If a member reports no value, agreement cannot be confirmed.
+ */
 export function compareWitnesses<M extends { readonly member: string }>(
   claim: string,
   members: readonly M[],

@@ -6,7 +6,7 @@ import { ParseError, type Probe, type Reading } from "../../probe/probe";
  */
 export type ZooKeeperState = "serving" | "out" | "unreached" | "unknown";
 
-/** Every poll waits this long for a server without power. */
+/** Every poll waits this long for a server whose host is powered off. */
 export const zooKeeperDeadlineMs = 2_000;
 
 /** `srvr` is the one command that needs no entry in the whitelist. */

@@ -4,7 +4,10 @@ import { known, missing } from "../shared/figure-of";
 import { shareOut } from "../shared/shares";
 import { activeOf, clusterOf, nodeManagerOf, type YarnSnapshot } from "./snapshot";
 
-/** The scheduler gives containers where there is room, and moves none: what is uneven evens out by itself, so there is no goal. */
+/**
+ * There is no balance target. The scheduler places containers where capacity is free and never moves them, so
+ * imbalances resolve over time.
+ */
 export function yarnBalance(snapshot: YarnSnapshot): readonly Balance[] {
   const id = activeOf(snapshot)?.answer.evidence.id ?? null;
   const view = clusterOf(snapshot);

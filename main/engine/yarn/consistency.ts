@@ -10,7 +10,8 @@ const mebibyte = 1 << 20;
 export function yarnConsistency(snapshot: YarnSnapshot): Consistency {
   return {
     witnesses: [
-      // A standby tells only that it is none; each NodeManager is connected to the one that it takes for active.
+      // A standby reports only its own state. Each NodeManager is connected to the ResourceManager that it considers
+      // active.
       compareWitnesses(
         "yarn/claim.active",
         [
@@ -42,7 +43,7 @@ export function yarnConsistency(snapshot: YarnSnapshot): Consistency {
 const evidenceOf = ({ resourceManagers }: YarnSnapshot): FactTable["evidence"] =>
   resourceManagers.map(({ answer }) => answer.evidence.id);
 
-/** The NodeManagers as the active ResourceManager knows them. */
+/** Lists the NodeManagers as reported by the active ResourceManager. */
 function nodeManagerTable(snapshot: YarnSnapshot): FactTable {
   const from = activeOf(snapshot)?.answer.evidence.id ?? "";
   const listed = listedIn(snapshot);
@@ -80,7 +81,7 @@ function queueTable(snapshot: YarnSnapshot): FactTable {
   });
 }
 
-/** Applications that have not begun to run, with what YARN says that they wait for. */
+/** Lists pending applications with the reason that YARN gives for each. */
 function waitingTable(snapshot: YarnSnapshot): FactTable {
   const waiting = activeOf(snapshot)?.waiting;
   const from = waiting?.evidence.id ?? "";

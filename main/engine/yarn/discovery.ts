@@ -22,7 +22,7 @@ import { parseHostName } from "./node-manager";
 import { parseResourceManager } from "./resource-manager";
 import { mainClasses, webLogin, yarnSettings, type DaemonKind, type YarnSite } from "./settings";
 
-/** A ResourceManager as the configuration names it; its id is empty where there is only one. */
+/** A ResourceManager listed in the configuration. Its ID is empty if the cluster has only one ResourceManager. */
 interface ConfiguredResourceManager {
   readonly id: string;
   readonly web: HadoopAddress;
@@ -37,6 +37,7 @@ interface Layout {
 }
 
 /**
+ * Reads the cluster topology from settings such as:
  * ```
  * yarn.resourcemanager.cluster-id = lab, yarn.resourcemanager.ha.rm-ids = rm1,rm2, yarn.resourcemanager.hostname.rm1 = y1
  * ```
@@ -121,13 +122,16 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemo
 }
 
 interface Told {
-  /** As the ResourceManagers list it. */
+  /** The name under which the ResourceManagers list this NodeManager. */
   readonly name?: string;
   readonly peers: readonly (readonly string[])[];
   readonly problems: readonly Sentence[];
 }
 
-/** The active ResourceManager knows the NodeManagers, and a NodeManager its own name. One that does not answer belongs to the cluster all the same. */
+/**
+ * Queries a ResourceManager for its NodeManagers, or a NodeManager for its own name. A daemon that does not respond is
+ * still added to the cluster.
+ */
 async function toldBy(ask: DiscoveryAsk, site: YarnSite): Promise<Told> {
   const login = webLogin(site);
   try {
@@ -148,7 +152,7 @@ async function toldBy(ask: DiscoveryAsk, site: YarnSite): Promise<Told> {
 
 type Listening = Pick<YarnSite["settings"], "host" | "port" | "httpPort" | "name">;
 
-/** A NodeManager listens everywhere unless told otherwise; a ResourceManager at the address that its configuration names. */
+/** By default, a NodeManager listens on all interfaces. A ResourceManager listens on its configured address. */
 function listensAt(
   kind: DaemonKind,
   { setting }: HadoopConfiguration,
@@ -171,7 +175,7 @@ function listensAt(
   return { host: dialled(web.host), port, httpPort: web.port, name: addressText(named(web, node)) };
 }
 
-/** One that listens everywhere is known by the name of its host. */
+/** A daemon that listens on all interfaces is identified by its host's name. */
 function named({ host, port }: HadoopAddress, node: string): HadoopAddress {
   return { host: isEverywhere(host) ? node : host, port };
 }

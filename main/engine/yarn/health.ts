@@ -22,12 +22,18 @@ import {
   hasSingleResourceManager,
 } from "./snapshot";
 
-/** A daemon that has started answers within seconds; one that takes over reads all applications first. */
+/**
+ * A daemon normally responds within seconds of starting, but a ResourceManager that takes over must first recover all
+ * applications.
+ */
 const startWatchMs = 2 * 60_000;
 /** An application usually gets its first container within seconds. */
 const waitWatchMs = 30_000;
 const waitDegradedMs = 15 * 60_000;
-/** From here on a queue has all that it may have: what is left is less than a container takes. */
+/**
+ * A queue counts as full at this fraction of its maximum capacity, because the remainder is usually too small for a
+ * container.
+ */
 const fullRatio = 0.95;
 
 type Rule = HealthRule<YarnSnapshot>;
@@ -41,7 +47,7 @@ const { each, hung, notRead, keepsRestarting } = daemonRules<YarnSnapshot, AnyDa
   ({ kind }) => serviceNames[kind],
 );
 
-/** A rule over what the active ResourceManager tells of the cluster. */
+/** Creates a rule that checks the cluster status reported by the active ResourceManager. */
 function ofCluster(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,
@@ -60,7 +66,10 @@ function ofCluster(
   };
 }
 
-/** A rule over each NodeManager as the active ResourceManager knows it, whether this desktop reaches it or not. */
+/**
+ * Creates a rule that checks every NodeManager listed by the active ResourceManager, whether or not Evenkeel can reach
+ * it.
+ */
 function ofNodeManagers(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,
@@ -144,7 +153,7 @@ const rules: readonly Rule[] = [
           : [],
       ),
   },
-  // Where its host shows that it is gone, that is told, and not also that it is lost.
+  // A NodeManager that is stopped or hung has its own finding, so it is not also reported as lost.
   ofNodeManagers("yarn/NodeManagerLost", "degraded", ({ state }, isGone) => (state === "LOST" && !isGone ? {} : null)),
   ofNodeManagers("yarn/NodeManagerUnhealthy", "degraded", ({ state, report }, isGone) =>
     state === "UNHEALTHY" && !isGone ? { said: report } : null,
@@ -158,7 +167,7 @@ const rules: readonly Rule[] = [
     state === "DECOMMISSIONING" ? { count: containers } : null,
   ),
   each("yarn/NodeManagerStopped", "degraded", ({ kind, standing, member }, snapshot) => {
-    // One that was emptied first ends by itself.
+    // A decommissioned NodeManager is expected to shut down.
     const isEmpty = listedAs(snapshot, member)?.state === "DECOMMISSIONED";
     return kind === "nodemanager" && standing.kind === "stopped" && !isEmpty ? { of: "liveness" } : null;
   }),
@@ -217,7 +226,7 @@ const rules: readonly Rule[] = [
   whereDaemonPartlyRead(
     "yarn",
     ({ resourceManagers }) => resourceManagers,
-    // Only the active one tells of the cluster.
+    // Only the active ResourceManager reports inactive nodes and pending applications.
     ({ standing, info, gone, waiting }) => [info, ...(standing.kind === "active" ? [gone, waiting] : [])],
   ),
   keepsRestarting,

@@ -18,7 +18,7 @@ export function yarnIfGone(snapshot: YarnSnapshot, ended: ReadonlySet<string>): 
   return [...ofResourceManagers, ...ofNodeManagers(snapshot, ended)];
 }
 
-/** Containers of those that end are started again on the others, as far as these have room. */
+/** Containers from failed NodeManagers are restarted on the remaining ones, as far as their free memory allows. */
 function ofNodeManagers(snapshot: YarnSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
   const running = (listedIn(snapshot) ?? [])
     .filter(({ state }) => state === "RUNNING")

@@ -30,7 +30,10 @@ const ticketsFirst = withTickets(
   ({ settings }) => ["rmadmin", "-getGroups", settings.account],
 );
 
-/** YARN with one or more ResourceManagers, over its daemons' beans and web services; no JVM is started. */
+/**
+ * The engine for YARN with one or more ResourceManagers. It monitors the daemons over JMX and REST, without starting a
+ * JVM.
+ */
 export const yarn = defineEngine({
   id: "yarn",
   settings: yarnSettings,

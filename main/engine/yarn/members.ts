@@ -13,7 +13,7 @@ import { listedAs, type NodeManager, type ResourceManager, type YarnSnapshot } f
 
 const mebibyte = 1 << 20;
 
-/** One entry a daemon; each kind has figures of its own. */
+/** Returns one member per daemon. Each kind of daemon has its own metrics. */
 export function yarnMembers(snapshot: YarnSnapshot): readonly EngineMember[] {
   return snapshot.daemons.map((daemon) => ({
     member: daemon.member,
@@ -27,7 +27,7 @@ export function yarnMembers(snapshot: YarnSnapshot): readonly EngineMember[] {
 }
 
 function ofResourceManager({ answer, info, standing }: ResourceManager): readonly NamedFigure[] {
-  /** A standby has none of its own. */
+  /** Only the active ResourceManager has cluster-wide metrics. */
   const ofCluster = (name: string, unit: Unit, pick: (view: ResourceManagerView) => Shown | Sentence): NamedFigure => ({
     name: `yarn/figure.${name}`,
     figure: figureOf(answer, unit, (view) =>

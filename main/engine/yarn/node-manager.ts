@@ -4,13 +4,13 @@ import { NotThere } from "../../probe/probe";
 import { loadIn, parseBeans, type Load } from "../shared/hadoop/beans";
 import { parseWebService } from "./web-service";
 
-/** A NodeManager as it tells itself. */
+/** The status that a NodeManager reports about itself. */
 export interface NodeManagerView extends Load {
   readonly containers: number;
   readonly applications: number | null;
-  /** Directories for the work of containers and for their logs that it can no longer use. */
+  /** The number of local and log directories that the NodeManager can no longer use. */
   readonly badDirectories: number | null;
-  /** How full the fullest kind of the others is. */
+  /** The disk utilization of the healthy local directories or the healthy log directories, whichever is higher. */
   readonly diskRatio: number | null;
 }
 
@@ -30,7 +30,7 @@ export function parseNodeManager(text: string): NodeManagerView {
 }
 
 /**
- * The name that it registers with.
+ * Returns the host name that the NodeManager registers with.
  * ```
  * {"nodeInfo":{"healthReport":"","nodeHealthy":true, … ,"id":"y2:8041","nodeHostName":"y2","nmStartupTime":1797526639198}}
  * ```

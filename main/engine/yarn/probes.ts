@@ -19,7 +19,7 @@ import {
 } from "./resource-manager";
 import { kindOf, mainClasses, webLogin, type YarnSite } from "./settings";
 
-/** Each kind of daemon is asked what it knows; what a member is not asked is absent. */
+/** The probes of a YARN daemon. Probes that do not apply to its kind are absent. */
 export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<Activity>;
@@ -28,7 +28,10 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly info?: Probe<ClusterInfo>;
   readonly gone?: Probe<readonly ListedNodeManager[]>;
   readonly waiting?: Probe<readonly WaitingApplication[]>;
-  /** The same, read seldom: it shows for how long an application that ran before has been waiting. */
+  /**
+   * Pending applications, polled infrequently. The older sample shows how long a previously running application has
+   * been waiting.
+   */
   readonly waitingEarlier?: Probe<readonly WaitingApplication[]>;
   readonly addresses?: Probe<readonly string[]>;
   readonly zooKeepers?: Probe<readonly string[]>;
@@ -37,7 +40,7 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly follows?: Probe<readonly string[]>;
 }
 
-/** The beans of a ResourceManager have a quarter of a kilobyte for each NodeManager, and one and a half for each queue and user. */
+/** A ResourceManager's JMX response grows by about 250 bytes per NodeManager and 1.5 kB per queue and user. */
 const mostBytes = 16 << 20;
 
 const waitingPath = "apps?states=NEW,NEW_SAVING,SUBMITTED,ACCEPTED&limit=100";

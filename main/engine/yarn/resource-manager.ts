@@ -5,40 +5,46 @@ import { NotThere } from "../../probe/probe";
 import { parseWebService } from "./web-service";
 import { loadIn, parseBeans, type Beans, type Load } from "../shared/hadoop/beans";
 
-/** A ResourceManager as it tells itself; what it tells of NodeManagers and queues is right only where it is active. */
+/**
+ * The status that a ResourceManager reports. The NodeManager and queue data are accurate only on the active
+ * ResourceManager.
+ */
 export interface ResourceManagerView extends Load {
-  /** `active`, `standby` or `initializing`; null before 3.3, where only `ClusterInfo` has it. */
+  /** `active`, `standby` or `initializing`; null before Hadoop 3.3, where only `ClusterInfo` has the state. */
   readonly state: string | null;
-  /** Those that send heartbeats, or did a moment ago. */
+  /** NodeManagers that have sent a heartbeat recently. */
   readonly nodeManagers: readonly ListedNodeManager[];
   readonly queues: readonly Queue[];
   readonly applications: { readonly running: number; readonly waiting: number };
   readonly memory: { readonly usedMb: number; readonly availableMb: number; readonly wantedMb: number };
 }
 
-/** A NodeManager as a ResourceManager knows it. */
+/** A NodeManager as reported by a ResourceManager. */
 export interface ListedNodeManager {
-  /** Of its web server, `y1:8042`; its other port may be another after each start. Of one that is gone that other one. */
+  /**
+   * The web address, such as `y1:8042`, because the RPC port may change at each start. For an inactive NodeManager, the
+   * RPC address.
+   */
   readonly name: string;
   readonly host: string;
   readonly rack: string;
-  /** `RUNNING`, `UNHEALTHY`, `DECOMMISSIONING`, `DECOMMISSIONED`, `LOST` … */
+  /** The node state, such as `RUNNING`, `UNHEALTHY`, `DECOMMISSIONING`, `DECOMMISSIONED` or `LOST`. */
   readonly state: string;
-  /** What it says of its own health; empty where it is well. */
+  /** The NodeManager's health report; empty if it is healthy. */
   readonly report: string;
   readonly containers: number;
   readonly usedMb: number;
   readonly availableMb: number;
 }
 
-/** A queue that takes applications. */
+/** A leaf queue, to which applications can be submitted. */
 export interface Queue {
-  /** `root.default` */
+  /** The full queue path, such as `root.default`. */
   readonly name: string;
   readonly usedMb: number;
-  /** What its applications ask for and have not been given. */
+  /** Memory that the queue's applications have requested but not yet been allocated. */
   readonly wantedMb: number;
-  /** Its share, and the most that it may have; null where the scheduler tells none, as the fair one. */
+  /** The guaranteed and maximum capacity; null if the scheduler does not report them, like the Fair Scheduler. */
   readonly shareMb: number | null;
   readonly mostMb: number | null;
 }
@@ -46,14 +52,15 @@ export interface Queue {
 const what = "what the ResourceManager tells";
 
 export function parseResourceManager(text: string): ResourceManagerView {
-  // Before 3.3 a standby redirects this request too; 2.7 does so with a page.
+  // Before Hadoop 3.3 a standby also redirects the JMX request. Hadoop 2.7 returns a redirect page instead of a status
+  // code.
   if (/^(?:HTTP\S* )?30[27]\b|^This is standby RM/m.test(text.slice(0, 200)))
     throw new NotThere(sentence("yarn/only-active-tells"));
   const beans = parseBeans(what, text);
   const { bean } = beans;
   const [info, listed, root] = [bean("RMInfo"), bean("RMNMInfo"), bean("QueueMetrics,q0=root")];
   const load = loadIn(beans);
-  // It tells them one by one while it starts; one that never was active has no queues.
+  // Beans appear one by one during startup. A ResourceManager that has never been active has no queue beans.
   if (listed === null || load === null) throw new NotThere(sentence("yarn/starting"));
   return {
     state: info?.textOrNull("State") ?? null,
@@ -73,6 +80,7 @@ export function parseResourceManager(text: string): ResourceManagerView {
 }
 
 /**
+ * Reads one entry of `LiveNodeManagers`, for example:
  * ```
  * {"HostName":"y2","Rack":"/default-rack","State":"RUNNING","NodeId":"y2:8041","NodeHTTPAddress":"y2:8042","LastHealthUpdate":1797527000553, …
  * ```
@@ -90,7 +98,7 @@ function live(node: JsonObject): ListedNodeManager {
   };
 }
 
-/** Beans are called `QueueMetrics,q0=root,q1=default`; there is one for each user as well. */
+/** Queue beans have names like `QueueMetrics,q0=root,q1=default`. The per-user beans are skipped. */
 function queuesIn({ beansLike }: Beans): readonly Queue[] {
   const all = beansLike("QueueMetrics,q0=root").filter((bean) => bean.textOrNull("tag.User") === null);
   const names = all.map((bean) => bean.text("tag.Queue"));
@@ -105,19 +113,23 @@ function queuesIn({ beansLike }: Beans): readonly Queue[] {
     }));
 }
 
-/** What a ResourceManager tells of itself alone, whatever its role. */
+/** The information that a ResourceManager reports about itself, whether it is active or standby. */
 export interface ClusterInfo {
   /** `active`, `standby` or `initializing`. */
   readonly haState: string | null;
   readonly version: string | null;
   readonly startedAt: number | null;
-  /** `CONNECTED`, `DISCONNECTED` or `TERMINATED`; null where it takes part in no election. */
+  /**
+   * The ZooKeeper connection state: `CONNECTED`, `DISCONNECTED` or `TERMINATED`; null if the ResourceManager does not
+   * use leader election.
+   */
   readonly zooKeeper: string | null;
-  /** Applications that run are known to the one that takes over. */
+  /** True if a state store is configured, so running applications survive a failover or restart. */
   readonly keepsApplications: boolean;
 }
 
 /**
+ * Parses the response of /ws/v1/cluster/info, for example:
  * ```
  * {"clusterInfo":{"id":1797526494482,"startedOn":1797526494482,"state":"STARTED","haState":"STANDBY","rmStateStoreName":"org.apache.hadoop.yarn.
  * server.resourcemanager.recovery.ZKRMStateStore","resourceManagerVersion":"3.4.3", … ,"haZooKeeperConnectionState":"CONNECTED"}}
@@ -136,7 +148,7 @@ export function parseClusterInfo(text: string): ClusterInfo {
 }
 
 /**
- * Those that send no more heartbeats: the beans leave them out. Where their web servers were is no longer told.
+ * Parses the NodeManagers that no longer send heartbeats, which JMX omits. Their web addresses are no longer reported.
  * ```
  * {"nodes":{"node":[{"rack":"/default-rack","state":"LOST","id":"y3:8041","nodeHostName":"y3","nodeHTTPAddress":"", …
  * ```
@@ -155,23 +167,27 @@ export function parseGoneNodeManagers(text: string): readonly ListedNodeManager[
   }));
 }
 
-/** An application that has not begun to run. */
+/** An application that is waiting to run. */
 export interface WaitingApplication {
   readonly id: string;
   readonly name: string;
   readonly user: string;
   readonly queue: string;
   readonly waitMs: number;
-  /** Its age is then not its wait: after a failed attempt or a failover a running application waits again. */
+  /**
+   * True if the application may have run before. Its age then overstates its wait, because a running application
+   * becomes pending again after a failed attempt or a failover.
+   */
   readonly mayHaveRun: boolean;
-  /** What it waits for, in YARN's own words. */
+  /** YARN's diagnostic message, which explains why the application is waiting. */
   readonly said: string;
 }
 
 /**
+ * Parses the list of pending applications, for example:
  * ```
  * {"apps":{"app":[{"id":"application_1797526494482_0002","user":"dr.who","name":"nightly","queue":"default","state":"ACCEPTED", …
- * "diagnostics":"[Wed Dec 23 17:20:01 +0000 2026] Application is added to the scheduler and is not yet activated. Queue's AM resource limit exceeded.  Details : …
+ * "diagnostics":"[Wed Dec 23 17:20:01 +0000 2026] Application is added to the scheduler and is not yet activated. Queue's AM resource limit exceeded. Details : …
  * ```
  */
 export function parseWaiting(text: string): readonly WaitingApplication[] {
@@ -190,7 +206,10 @@ export function parseWaiting(text: string): readonly WaitingApplication[] {
   }));
 }
 
-/** `launchTime` exists since 2.10 and 3.1. Without it and `memorySeconds`, only a young application is taken never to have run. */
+/**
+ * `launchTime` exists since Hadoop 2.10 and 3.1. If neither it nor `memorySeconds` is reported, an application older
+ * than five minutes is assumed to have run.
+ */
 function mayHaveRun(application: JsonObject): boolean {
   const used = readOptional(() => application.number(application.has("launchTime") ? "launchTime" : "memorySeconds"));
   return used === null ? application.count("elapsedTime") > 5 * 60_000 : used !== 0;

@@ -2,49 +2,49 @@ import type { HadoopLogin, HttpLogin } from "../../probe/probe";
 import type { SettingFields, Site } from "../engine";
 import { tlsOf, tlsSettings } from "../shared/tls";
 
-/** The kinds of daemons that YARN consists of, by the main class of each. */
+/** The Java main class of each kind of YARN daemon. */
 export const mainClasses = {
   resourcemanager: "org.apache.hadoop.yarn.server.resourcemanager.ResourceManager",
   nodemanager: "org.apache.hadoop.yarn.server.nodemanager.NodeManager",
 } as const;
 export type DaemonKind = keyof typeof mainClasses;
 
-/** What people call them. */
+/** The display name of each kind of daemon. */
 export const serviceNames: Readonly<Record<DaemonKind, string>> = {
   resourcemanager: "ResourceManager",
   nodemanager: "NodeManager",
 };
 
-/** What is known of one daemon; discovery fills it in. */
+/** The settings of one daemon, filled in by discovery. */
 export const yarnSettings = {
   /** `resourcemanager` or `nodemanager`. */
   kind: { kind: "text", default: null },
-  /** Where it listens, as seen from its own host: a ResourceManager only at the address that its configuration names. */
+  /** The address to connect to from the daemon's own host. A ResourceManager listens only on its configured address. */
   host: { kind: "text", default: "127.0.0.1" },
-  /** Of a ResourceManager the one for administrators, of a NodeManager the one of its containers, which may be another after each start. */
+  /** A ResourceManager's admin port, or a NodeManager's container manager port, which may change at each start. */
   port: { kind: "number", default: null },
   httpPort: { kind: "number", default: null },
   ...tlsSettings,
-  /** The address that the others know it by: of its web server, as `y1:8042`. */
+  /** The web address by which other daemons refer to this one, such as `y1:8042`. */
   name: { kind: "text", default: "" },
   clusterId: { kind: "text", default: "" },
-  /** The web servers of all ResourceManagers, as `y1:8088,y2:8088`. */
+  /** The web addresses of all ResourceManagers, such as `y1:8088,y2:8088`. */
   resourceManagers: { kind: "text", default: "" },
-  /** Where ResourceManagers take heartbeats. */
+  /** The resource tracker port, on which ResourceManagers receive heartbeats. */
   trackerPort: { kind: "number", default: 8031 },
-  /** Of ZooKeeper, where ResourceManagers elect the active one. */
+  /** The client port of the ZooKeeper ensemble used to elect the active ResourceManager. */
   zooKeeperPort: { kind: "number", default: 2181 },
-  /** Containers of a NodeManager live on while it restarts. */
+  /** True if the NodeManager's containers keep running while it restarts. */
   keepsContainers: { kind: "flag", default: false },
-  /** The cluster wants Kerberos tickets. */
+  /** True if the cluster requires Kerberos authentication. */
   kerberos: { kind: "flag", default: false },
   configurationDirectory: { kind: "text", default: "" },
-  /** Where the NodeManagers stand that are to be emptied; empty where none is configured. */
+  /** The file that lists the NodeManagers to decommission; empty if none is configured. */
   excludeFile: { kind: "text", default: "" },
-  /** The command line of YARN, as `/usr/bin/yarn`. */
+  /** The path of the `yarn` command, such as `/usr/bin/yarn`. */
   tool: { kind: "text", default: "" },
   account: { kind: "text", default: "yarn" },
-  /** What starts and stops it, such as `systemd:hadoop-yarn-nodemanager.service`. */
+  /** The service manager unit that starts and stops the daemon, such as `systemd:hadoop-yarn-nodemanager.service`. */
   control: { kind: "text", default: "" },
   logFile: { kind: "text", default: "" },
 } as const satisfies SettingFields;

@@ -19,31 +19,31 @@ export interface ResourceManager extends Daemon {
   readonly kind: "resourcemanager";
   readonly answer: Reading<ResourceManagerView>;
   readonly info: Reading<ClusterInfo>;
-  /** NodeManagers without heartbeats; only the active one tells. */
+  /** NodeManagers that no longer send heartbeats. Only the active ResourceManager reports them. */
   readonly gone: Reading<readonly ListedNodeManager[]>;
   readonly waiting: Reading<readonly WaitingApplication[]>;
   readonly addresses: Reading<readonly string[]>;
-  /** ZooKeeper servers that its host is connected to. */
+  /** The ZooKeeper servers that the ResourceManager's host is connected to. */
   readonly zooKeepers: Reading<readonly string[]>;
-  /** Names in the file with the NodeManagers to be emptied; null where none is configured. */
+  /** The entries of the exclude file; null if no exclude file is configured. */
   readonly excluded: Reading<readonly string[]> | null;
 }
 export interface NodeManager extends Daemon {
   readonly kind: "nodemanager";
   readonly answer: Reading<NodeManagerView>;
-  /** Addresses of ResourceManagers that it is connected to. */
+  /** The ResourceManager addresses that the NodeManager's host is connected to. */
   readonly follows: Reading<readonly string[]>;
 }
 export type AnyDaemon = ResourceManager | NodeManager;
 
 export interface YarnSnapshot {
-  /** In the order of the inventory. */
+  /** All daemons, in inventory order. */
   readonly daemons: readonly AnyDaemon[];
   readonly resourceManagers: readonly ResourceManager[];
   readonly nodeManagers: readonly NodeManager[];
-  /** A large cluster has thousands, and each is looked up by many rules. */
+  /** An index by member name, because a large cluster has thousands of daemons and many rules look them up. */
   readonly byMember: ReadonlyMap<string, AnyDaemon>;
-  /** NodeManagers by their names, and by their hosts. */
+  /** NodeManagers indexed both by web address and by host name. */
   readonly byListedName: ReadonlyMap<string, NodeManager>;
 }
 
@@ -59,7 +59,7 @@ export function snapshotYarn(members: readonly Readings[]): YarnSnapshot {
     resourceManagers: of("resourcemanager"),
     nodeManagers,
     byMember: new Map(daemons.map((one) => [one.member, one])),
-    // Of several on one host the first stands for it.
+    // If a host has several NodeManagers, its host name maps to the first one.
     byListedName: new Map(
       nodeManagers.toReversed().flatMap((one) => {
         const { name } = one.site.settings;
@@ -105,7 +105,7 @@ function daemonOf(read: Readings): readonly AnyDaemon[] {
     keeper,
     keepsRestarting: keepsRestarting(previous?.liveness, liveness),
   };
-  // Each kind is asked all that is its own.
+  // The probes that are present identify the kind of daemon.
   if (resourceManager && info && gone && waiting && addresses && zooKeepers)
     return [
       {
@@ -123,7 +123,7 @@ function daemonOf(read: Readings): readonly AnyDaemon[] {
   return nodeManager && follows ? [{ ...daemon, kind: "nodemanager", answer: nodeManager, follows }] : [];
 }
 
-/** Before 3.3 the beans have no role, and a standby does not serve them. */
+/** Before Hadoop 3.3, JMX does not include the HA role, and a standby does not serve JMX at all. */
 function readState(
   beans: Reading<ResourceManagerView> | undefined,
   info: Reading<ClusterInfo> | undefined,
@@ -133,7 +133,10 @@ function readState(
   return beans?.reason.code === "yarn/only-active-tells" ? (haState ?? "standby") : null;
 }
 
-/** An application that ran before has waited since the earliest reading that lists it, not since it was submitted. */
+/**
+ * For an application that may have run before, measures the wait from the earliest reading that lists it as pending,
+ * not from its submission.
+ */
 function measureWaits(
   now: ResourceManager["waiting"],
   earlier: readonly (ResourceManager["waiting"] | undefined)[],
@@ -151,7 +154,7 @@ function measureWaits(
   return { ...now, value: now.value.map((one) => (one.mayHaveRun ? { ...one, waitMs: measure(one) } : one)) };
 }
 
-/** The configuration names one ResourceManager. */
+/** Returns true if only one ResourceManager is configured. */
 export function hasSingleResourceManager({ resourceManagers }: YarnSnapshot): boolean {
   return (
     resourceManagers.length === 1 && resourceManagers.every(({ site }) => !site.settings.resourceManagers.includes(","))
@@ -170,21 +173,22 @@ export function activeAmong({ resourceManagers }: YarnSnapshot): readonly Resour
   return resourceManagers.filter(({ standing }) => standing.kind === "active");
 }
 
-/** The one active ResourceManager; null where there is none, or more than one. */
+/** Returns the active ResourceManager, or null if there is none or more than one. */
 export function activeOf(snapshot: YarnSnapshot): ResourceManager | null {
   const [first, ...others] = activeAmong(snapshot);
   return others.length === 0 ? (first ?? null) : null;
 }
 
-/** What the one active ResourceManager tells of the cluster; a standby knows nothing of it. */
+/** Returns the cluster status from the active ResourceManager. A standby has no cluster status. */
 export function clusterOf(snapshot: YarnSnapshot): ResourceManagerView | null {
   const active = activeOf(snapshot);
   return active?.answer.kind === "value" ? active.answer.value : null;
 }
 
 /**
- * Whether a ResourceManager can take part in the election; null where it was not read, or there is none. One that has just started may go on saying
- * `TERMINATED` for as long as it runs, with its session well (3.4): then its host's connections decide.
+ * Returns whether a ResourceManager can take part in the election; null if unknown or if there is no election. In
+ * Hadoop 3.4 a ResourceManager may report `TERMINATED` from startup onward despite a healthy session, so the host's TCP
+ * connections are checked in that case.
  */
 export function hasZooKeeper({ info, zooKeepers }: ResourceManager): boolean | null {
   const said = info.kind === "value" ? info.value.zooKeeper : null;
@@ -192,7 +196,7 @@ export function hasZooKeeper({ info, zooKeepers }: ResourceManager): boolean | n
   return zooKeepers.kind === "value" ? zooKeepers.value.length > 0 : null;
 }
 
-/** Standbys that would take over by themselves. */
+/** Lists the standby ResourceManagers that can take over automatically. */
 export function heirsIn({ resourceManagers }: YarnSnapshot): readonly ResourceManager[] {
   return resourceManagers.filter((one) => one.standing.kind === "standby" && hasZooKeeper(one) === true);
 }
@@ -205,7 +209,7 @@ interface Listing {
 const listings = new WeakMap<YarnSnapshot, Listing>();
 const byName = new Intl.Collator("en", { numeric: true });
 
-/** Made once: it is asked for each NodeManager. */
+/** The index is cached per snapshot, because it is used once for every NodeManager. */
 function listingOf(snapshot: YarnSnapshot): Listing {
   const known = listings.get(snapshot);
   if (known !== undefined) return known;
@@ -215,7 +219,9 @@ function listingOf(snapshot: YarnSnapshot): Listing {
   return { all, byMember };
 }
 
-/** Every NodeManager that the one active ResourceManager knows of, gone ones included; null where those were not read. */
+/**
+ * Lists all NodeManagers known to the active ResourceManager, including inactive ones; null if they could not be read.
+ */
 export function listedIn(snapshot: YarnSnapshot): readonly ListedNodeManager[] | null {
   return listingOf(snapshot).all;
 }
@@ -223,14 +229,18 @@ export function listedIn(snapshot: YarnSnapshot): readonly ListedNodeManager[] |
 function findListed(snapshot: YarnSnapshot): readonly ListedNodeManager[] | null {
   const [active, view] = [activeOf(snapshot), clusterOf(snapshot)];
   if (active === null || view === null || active.gone.kind !== "value") return null;
-  // One whose port changes with each start is left behind as lost, and listed anew.
+  // A NodeManager that restarts on a different port gets a new entry, and its old entry remains as LOST. The old entry
+  // is dropped here.
   const back = new Set(view.nodeManagers.map(({ host }) => host));
   const known = [...view.nodeManagers, ...active.gone.value.filter(({ host }) => !back.has(host))];
   const all = [...known, ...emptiedBefore(snapshot, active, known)];
   return all.toSorted((one, other) => byName.compare(one.name, other.name));
 }
 
-/** A ResourceManager that took over has never heard of those that had been emptied before; its file names them. */
+/**
+ * After a failover, the new ResourceManager does not list previously decommissioned NodeManagers, so they are inferred
+ * from its exclude file.
+ */
 function emptiedBefore(
   { nodeManagers }: YarnSnapshot,
   { excluded }: ResourceManager,
@@ -251,25 +261,28 @@ function emptiedBefore(
     }));
 }
 
-/** The member behind a NodeManager that is listed. */
+/** Returns the inventory member for a NodeManager listed by the ResourceManager, or null. */
 export function nodeManagerOf({ byListedName }: YarnSnapshot, { name, host }: ListedNodeManager): NodeManager | null {
   return byListedName.get(name) ?? byListedName.get(host) ?? null;
 }
 
-/** A NodeManager as the one active ResourceManager lists it. */
+/** Returns the active ResourceManager's entry for a NodeManager member, or null. */
 export function listedAs(snapshot: YarnSnapshot, member: string): ListedNodeManager | null {
   return listingOf(snapshot).byMember.get(member) ?? null;
 }
 
-/** ResourceManagers that the configuration names and that are not in the inventory. */
+/** Lists the ResourceManagers that are in the configuration but not in the inventory. */
 export function resourceManagersNotFound({ daemons, resourceManagers }: YarnSnapshot): readonly string[] {
   const configured = new Set(daemons.flatMap(({ site }) => site.settings.resourceManagers.split(",")));
   const known = new Set(["", ...resourceManagers.map(({ site }) => site.settings.name)]);
-  // As many as are known are the same ones, known by other names.
+  // If the inventory has at least as many ResourceManagers, assume that they are the same ones under different names.
   return configured.size <= resourceManagers.length ? [] : [...configured].filter((name) => !known.has(name));
 }
 
-/** The ResourceManager that a NodeManager is connected to, by the addresses of its host. */
+/**
+ * Finds the ResourceManager that a NodeManager is connected to, by matching the connection against each ResourceManager
+ * host's addresses.
+ */
 export function followedBy({ resourceManagers }: YarnSnapshot, { node, follows }: NodeManager): ResourceManager | null {
   const addresses = follows.kind === "value" ? follows.value : [];
   const isThere = (one: ResourceManager): boolean =>

@@ -4,7 +4,7 @@ import { unknownAmong } from "../shared/member-process";
 import type { ResourceManagerView } from "./resource-manager";
 import { activeOf, clusterOf, heirsIn, type YarnSnapshot } from "./snapshot";
 
-/** What may still fail before no application is scheduled, or what runs now has no room left. */
+/** Computes how many more daemons can fail before scheduling stops or the running containers no longer fit. */
 export function yarnTolerance(snapshot: YarnSnapshot): readonly Tolerance[] {
   return [resourceManagers(snapshot), nodeManagers(snapshot)];
 }
@@ -36,12 +36,15 @@ function nodeManagers(snapshot: YarnSnapshot): Tolerance {
   };
 }
 
-/** Memory of each NodeManager that takes containers. */
+/** Returns the total memory of each running NodeManager. */
 function roomsOf({ nodeManagers: all }: ResourceManagerView): readonly number[] {
   return all.filter(({ state }) => state === "RUNNING").map(({ usedMb, availableMb }) => usedMb + availableMb);
 }
 
-/** How many may go, the largest first, and the others still have the memory that is used now. One has to be left in any case. */
+/**
+ * Counts how many NodeManagers can fail, largest first, while the rest still have the memory that is in use. At least
+ * one must remain.
+ */
 export function spareAmong(roomsMb: readonly number[], usedMb: number): number {
   const smallestFirst = roomsMb.toSorted((one, other) => one - other);
   let sum = 0;

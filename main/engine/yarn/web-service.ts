@@ -3,7 +3,10 @@ import { parseHttpAnswer } from "../../probe/parse/http-answer";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { NotThere } from "../../probe/probe";
 
-/** What a path below `/ws/v1` answers. A standby sends everybody to another ResourceManager, but for who asks what it is itself. */
+/**
+ * Parses a response from the `/ws/v1` REST API. A standby redirects every request to another ResourceManager, except
+ * the request for its own info.
+ */
 export function parseWebService(what: string, text: string): JsonObject {
   const { status, body } = parseHttpAnswer(what, text);
   if (status === 401) throw new NotThere(sentence("probe/wants-kerberos"));

@@ -5,12 +5,12 @@ import { shareOut } from "../shared/shares";
 import { measuredFigure } from "./members";
 import type { EnsembleSnapshot } from "./snapshot";
 
-/** Clients stay where they are after a rolling restart, so some servers carry more of them than others. */
+/** Clients do not rebalance after a rolling restart, so some skew in connections is normal. */
 const connectionsTolerance = 1.5;
-/** Below this many an uneven share says nothing. */
+/** Skew is not meaningful with fewer connections than this. */
 const fewConnections = 30;
 
-/** Every server holds all data, so only the clients can be shared out. */
+/** Every server stores all the data, so only client load can be unbalanced. */
 export function zookeeperBalance({ servers }: EnsembleSnapshot): readonly Balance[] {
   const connections = servers.reduce(
     (sum, { measured }) =>

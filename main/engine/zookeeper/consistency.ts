@@ -39,7 +39,10 @@ export function zookeeperConsistency(snapshot: EnsembleSnapshot): Consistency {
 
 const isWildcard = (host: string): boolean => /^(?:0\.0\.0\.0|\[?::\]?)$/.test(host);
 
-/** A server may name itself 0.0.0.0 in its own file. That is no disagreement, so it gets the address that the other files give it. */
+/**
+ * A server may list itself as 0.0.0.0 in its own file. That is not a disagreement, so the address is replaced with the
+ * one from the other servers' files.
+ */
 function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): ServerList {
   const named = servers.flatMap((server) => fileOf(server)?.servers ?? []).filter(({ host }) => !isWildcard(host));
   return {
@@ -50,13 +53,16 @@ function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): Serv
   };
 }
 
-/** What all the running servers tell, so that one that leaves out observers does not differ by that. */
+/**
+ * Formats a server list using only the details that all running servers report, so that a list that omits observers
+ * does not appear different.
+ */
 function comparableText({ servers }: EnsembleSnapshot, own: ServerList): string {
   const all = servers.flatMap(({ list }) => (list.kind === "value" ? [list.value] : []));
   return comparedTexts([own, ...all])[0] ?? "";
 }
 
-/** A leader says itself; whom a follower follows only the AdminServer tells. */
+/** A leader reports itself. A follower's leader is available only from the AdminServer. */
 function leaderSaid(snapshot: EnsembleSnapshot, server: Server): Figure {
   const { leader, standing, srvr } = server;
   if (leader.kind === "value") return known(nameOf(snapshot, leader.value), "text", leader.evidence.id);
@@ -81,7 +87,7 @@ function zxidTable(snapshot: EnsembleSnapshot): FactTable {
         ({ epoch, counter }) =>
           ahead === null || ahead.epoch !== epoch
             ? sentence("zookeeper/no-leader-to-compare")
-            : // The leader was read a moment earlier or later; a follower cannot be ahead of it.
+            : // The servers are not read at exactly the same time, so a follower may appear to be ahead of the leader.
               Math.max(0, ahead.counter - counter),
       ],
       ["zookeeper/column.nodes", "count", ({ nodeCount }) => nodeCount],

@@ -13,10 +13,10 @@ import { serversIn, type ListedServer } from "./server-lines";
 import { wordCall, zookeeperSettings, type ZookeeperSite } from "./settings";
 import { findServerControl } from "./start-script";
 
-/** The main classes of a server of an ensemble and of one that stands alone. */
+/** Matches the main class of an ensemble member or of a standalone server. */
 const mainClass = /^org\.apache\.zookeeper\.server\.(?:quorum\.QuorumPeerMain|ZooKeeperServerMain)$/;
 
-/** No other entry leaves the host: the file may hold key store passwords and the super user's digest. */
+/** Only these settings leave the host, because the file may contain key store passwords and the super user's digest. */
 const wantedSettings = [
   "server.*",
   "group.*",
@@ -31,7 +31,10 @@ const wantedSettings = [
   "admin.serverPort",
 ];
 
-/** The configuration file, the one it names for the servers, and the server's own number. */
+/**
+ * Prints the selected settings from the configuration file and the dynamic configuration file, followed by the server's
+ * ID.
+ */
 const configureScript = `
 root=$1 cwd=$2
 locate() { case $1 in /*) echo "$root$1";; *) echo "$cwd/$1";; esac; }
@@ -52,12 +55,13 @@ export interface Configured {
   readonly isWhole: boolean;
   readonly serverId: number;
   readonly servers: readonly ListedServer[];
-  /** The client port of a server's own line, after its semicolon. */
+  /** The client port given after the semicolon in this server's own `server.N` line. */
   readonly ownClientPort: number | null;
   setting(name: string): string | null;
 }
 
 /**
+ * Parses the output of the configuration script, for example:
  * ```
  * line tickTime=1000
  * line dataDir=/var/lib/zookeeper
@@ -92,7 +96,7 @@ export const zookeeperDiscovery: Discovery = {
 async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProcess): Promise<Discovered> {
   const given = process.argv.slice(process.argv.findIndex((word) => mainClass.test(word)) + 1);
   const [first = ""] = given;
-  // A server may be given a port and a directory instead of a file.
+  // A server may be started with a port and a data directory instead of a configuration file.
   const file = /^\d+$/.test(first) ? "" : absolute(first, process);
   const { text, problem } = file === "" ? { text: "", problem: null } : await readConfiguration(access, process, first);
   const configured = parseConfigured(text);
@@ -106,13 +110,14 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
   try {
     parseSrvr(await ask.call(wordCall(site, "srvr")));
   } catch (error) {
-    // It belongs to the cluster though it does not serve now; the reason is shown beside it.
+    // A server that is not serving is still added to the cluster, and the error is shown with it.
     problems.push(ask.reasonOf(error));
   }
   const servers = configured.servers.length > 0 ? configured.servers : await runningList(ask, site);
   const own = servers.find(({ id }) => id === settings.serverId);
-  // Lists that have come to differ still share a server, so their members are shown as what they are: one cluster in danger.
-  // A server in a container often lists itself as 0.0.0.0, which identifies no ensemble.
+  // Each server line is a cluster key. Lists that have diverged still share a line, so their servers are grouped into
+  // one cluster and the mismatch can be reported. Lines with 0.0.0.0, common in containers, are skipped because they
+  // identify no ensemble.
   const keys = servers
     .filter(({ host }) => host !== "0.0.0.0")
     .map(({ id, host, quorumPort, electionPort }) => `${id}=${host}:${quorumPort}:${electionPort}`);
@@ -127,7 +132,7 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
   };
 }
 
-/** Reads as the login, and through sudo if the login cannot. */
+/** Reads the configuration as the SSH user, and falls back to sudo if access is denied. */
 async function readConfiguration(
   access: NodeAccess,
   process: HostProcess,
@@ -145,7 +150,7 @@ async function runningList(ask: DiscoveryAsk, site: ZookeeperSite): Promise<read
   try {
     return parseConf(await ask.call(wordCall(site, "conf"))).servers;
   } catch (error) {
-    // A server that does not answer lists nobody; what is wrong with it was said by its first answer.
+    // The error can be ignored, because the earlier `srvr` request already reported why the server does not respond.
     void error;
     return [];
   }
@@ -163,7 +168,7 @@ function settingsOf(
   const setting = (name: string): string | null => property(name) ?? configured.setting(name);
   const dataDirectory = configured.setting("dataDir") ?? given[1] ?? "";
   const clear = configured.ownClientPort ?? configured.setting("clientPort") ?? (configFile === "" ? given[0] : null);
-  // The one for TLS is taken where there is no other.
+  // The TLS port is used only if there is no plaintext client port.
   const secure = clear == null ? configured.setting("secureClientPort") : null;
   const port = Number(secure ?? clear);
   const isAdminOff = setting("admin.enableServer") === "false";

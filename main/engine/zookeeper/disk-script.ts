@@ -6,14 +6,14 @@ import { controlOf } from "../shared/service-control";
 import type { ZookeeperSite } from "./settings";
 
 /**
- * Reads the server's number, epochs and server list with builtins only. A dynamic configuration is in a file that the first one names.
- * A container's files are read through its process while it runs, and from its volumes while it is stopped.
+ * Reads the server's ID, epochs and server list using only shell builtins, following `dynamicConfigFile` if it is set.
+ * A container's files are read through its process while it is running, and from its volumes while it is stopped.
  */
 export function askDisk({ settings }: ZookeeperSite, process: WantedProcess): Ask {
   const { configFile, dataDirectory } = settings;
   const control = controlOf(settings.control);
   const container = findContainer(control);
-  // A file that is on no volume cannot be read while the container is stopped.
+  // A file that is not on a volume cannot be read while the container is stopped.
   const locate = (path: string): string => quote([path === "" ? "" : (hostPath(control, path) ?? "/proc/0/none")]);
   const inside = `root=$p/root; data=$root${quote([dataDirectory])}; file=\${file:+$root${quote([configFile])}}; break`;
   const script = `root= data=${locate(dataDirectory)} file=${locate(configFile)}

@@ -20,7 +20,7 @@ import { zookeeperIfGone } from "./if-gone";
 import { zookeeperTolerance } from "./tolerance";
 import { zookeeperVersions } from "./versions";
 
-/** ZooKeeper 3.5 and newer, over its four-letter words and its AdminServer. */
+/** The engine for ZooKeeper. It monitors servers through the four-letter commands and the AdminServer. */
 export const zookeeper = defineEngine({
   id: "zookeeper",
   settings: zookeeperSettings,

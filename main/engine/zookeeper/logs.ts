@@ -6,10 +6,10 @@ import { controlOf } from "../shared/service-control";
 import type { zookeeperSettings } from "./settings";
 
 /**
+ * ZooKeeper logs use the host's local time, without a time zone:
  * ```
- * 2026-11-23 22:38:51,818 - INFO  [QuorumPeer[myid=1](plain=[0:0:0:0:0:0:0:0]:2181)(secure=disabled):QuorumPeer@1537] - FOLLOWING
+ * 2026-11-23 22:38:51,818 - INFO [QuorumPeer[myid=1](plain=[0:0:0:0:0:0:0:0]:2181)(secure=disabled):QuorumPeer@1537] - FOLLOWING
  * ```
- * The time is the host's own, without a zone.
  */
 export const zookeeperLogs: EngineLogs<typeof zookeeperSettings> = {
   sources: ({ settings }) => {

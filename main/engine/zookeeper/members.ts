@@ -6,7 +6,7 @@ import { figureOf, known, missing, nothing } from "../shared/figure-of";
 import { notableRise } from "../shared/notable-rise";
 import { answeredIn, type EnsembleSnapshot, type Server } from "./snapshot";
 
-/** One entry a server, with the figures of the members table. */
+/** Returns one member per server, with the metrics shown in the members table. */
 export function zookeeperMembers({ servers }: EnsembleSnapshot): readonly EngineMember[] {
   return servers.map((server) => ({
     member: server.member,
@@ -91,7 +91,7 @@ function fsyncFigure({ since, measured }: Server): Figure {
   });
 }
 
-/** Of the answers that a client asked for, how many were still there in their encoded form. */
+/** Computes the hit ratio of the server's cache of serialized responses since the previous poll. */
 function cacheFigure({ since, measured }: Server): Figure {
   return figureOf(measured, "ratio", () => {
     if (since === null) return sentence("zookeeper/needs-two-readings");

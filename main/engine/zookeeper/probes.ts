@@ -8,10 +8,10 @@ import { askDisk } from "./disk-script";
 import { serversIn, versionOf, type ListedServer, type ServerList } from "./server-lines";
 import { adminLogin, wordCall, type ZookeeperSite } from "./settings";
 
-/** What the port says of a server that has no majority behind it; it goes on to answer `imok` (3.4 to 3.9). */
+/** The response of a server that has no quorum. Such a server still answers `ruok` with `imok` (3.4 to 3.9). */
 const notServing = "This ZooKeeper instance is not currently serving requests";
 
-/** Throws NotThere for what a server says instead of an answer. */
+/** Returns the response unchanged, or throws NotThere if the server is not serving or refused the command. */
 function answered(what: string, text: string): string {
   if (text.startsWith(notServing)) throw new NotThere(sentence("zookeeper/not-serving"));
   const word = /^(\w+) is not executed because it is not in the whitelist/.exec(text)?.[1];
@@ -20,16 +20,17 @@ function answered(what: string, text: string): string {
   return text;
 }
 
-/** What a server measures of itself, by the names of `mntr` without their prefix. */
+/** A server's metrics, keyed by their `mntr` names without the `zk_` prefix. */
 export interface Monitored {
-  /** `leader`, `follower`, `observer`, `standalone`, `read-only`. */
+  /** The server state: `leader`, `follower`, `observer`, `standalone` or `read-only`. */
   readonly state: string;
   readonly version: string;
-  /** Null where this version or role does not tell. */
+  /** Returns null if this version or role does not report the metric. */
   number(name: string): number | null;
 }
 
 /**
+ * Parses the output of `mntr`, for example:
  * ```
  * zk_version	3.8.0-${mvngit.commit.id}, built on 2024-12-29 17:54 UTC
  * zk_server_state	follower
@@ -49,7 +50,10 @@ export function parseMntr(text: string): Monitored {
   return monitored(what, text, (name) => values.get(name) ?? null);
 }
 
-/** `/commands/monitor` tells the same without the prefix, as JSON; without a majority it is a page about its own fault (3.8). */
+/**
+ * Parses `/commands/monitor`, which returns the `mntr` metrics as JSON without the prefix. Without a quorum, ZooKeeper
+ * 3.8 returns an error page instead.
+ */
 export function parseMonitor(text: string): Monitored {
   const what = "what the server measures";
   const body = adminBody(what, text);
@@ -85,7 +89,7 @@ function adminBody(what: string, text: string): JsonObject {
 export interface Served {
   readonly version: string;
   readonly mode: string;
-  /** The last transaction it has: the epoch of its leader and a counter within it. */
+  /** The server's last zxid, split into the leader epoch and the counter within that epoch. */
   readonly epoch: number;
   readonly counter: number;
   readonly nodeCount: number;
@@ -94,13 +98,13 @@ export interface Served {
 }
 
 /**
+ * Parses the output of `srvr`, the only four-letter command that is whitelisted by default (3.5 and newer).
  * ```
  * Zookeeper version: 3.8.0-${mvngit.commit.id}, built on 2024-12-29 17:54 UTC
  * Zxid: 0x100000003
  * Mode: follower
  * Node count: 6
  * ```
- * The one word that is answered without being allowed in the configuration (3.5 and newer).
  */
 export function parseSrvr(text: string): Served {
   const what = "the server's standing";
@@ -137,13 +141,16 @@ export function parseSrvr(text: string): Served {
   };
 }
 
-/** `ruok` proves that the port is served and nothing else. */
+/** A reply to `ruok` proves only that the process responds on its port, not that it serves clients. */
 export function parseRuok(text: string): true {
   if (answered("ruok", text).trim() !== "imok") throw new ParseError("ruok", text);
   return true;
 }
 
-/** The servers of the ensemble as a running server counts them; asked with `conf`. Before 3.5 one tells its own ports and names nobody. */
+/**
+ * Parses the server list that a running server uses from the output of `conf`. Before 3.5 the output has only the
+ * server's own ports and no list.
+ */
 export function parseConf(text: string): ServerList {
   const list = answered("the server list", text);
   if (/^quorumPort=/m.test(list) && !/^server\./m.test(list)) throw new NotThere(sentence("zookeeper/list-not-told"));
@@ -151,7 +158,10 @@ export function parseConf(text: string): ServerList {
   return { servers: serversIn(list), isWhole: true, version };
 }
 
-/** The same from `/commands/voting_view`, which leaves out observers, groups and weights; used where `conf` is refused. */
+/**
+ * Parses the server list from `/commands/voting_view`, which omits observers, groups and weights. This is the fallback
+ * if `conf` is not whitelisted.
+ */
 export function parseVotingView(text: string): ServerList {
   const what = "the voting servers";
   const config = adminBody(what, text).object("current_config");
@@ -177,19 +187,25 @@ export function parseVotingView(text: string): ServerList {
   return { servers, isWhole: false, version: null };
 }
 
-/** `{"is_leader":false,"leader_id":3,"leader_ip":"10.77.0.53","command":"leader","error":null}` */
+/**
+ * Returns the leader's ID from a response such as
+ * `{"is_leader":false,"leader_id":3,"leader_ip":"10.77.0.53","command":"leader","error":null}`.
+ */
 export function parseLeader(text: string): number {
   return adminBody("the leader", text).count("leader_id");
 }
 
 export interface LastSnapshot {
   readonly at: number;
-  /** The last transaction in it: the epoch of its leader and a counter within it. */
+  /** The last zxid in the snapshot, split into the leader epoch and the counter within that epoch. */
   readonly epoch: number;
   readonly counter: number;
 }
 
-/** `{"zxid":"10000a3f2","timestamp":1795473531,…}`: hexadecimal, and in seconds (3.8). */
+/**
+ * Parses a response such as `{"zxid":"10000a3f2","timestamp":1795473531,…}`. The zxid is hexadecimal and the timestamp
+ * is in seconds (3.8).
+ */
 export function parseLastSnapshot(text: string): LastSnapshot {
   const what = "the last snapshot";
   const body = adminBody(what, text);
@@ -204,20 +220,21 @@ function zxidOf(text: string): Pick<Served, "epoch" | "counter"> {
   return { epoch: Number(BigInt(text) >> 32n), counter: Number(BigInt(text) & 0xffffffffn) };
 }
 
-/** What lies on the disk, readable also while nothing is served. */
+/** The server state stored on disk, which is readable even if the server is not serving. */
 export interface OnDisk {
   readonly serverId: number | null;
   readonly currentEpoch: number | null;
   readonly acceptedEpoch: number | null;
-  /** The servers its configuration will name when it is started next. */
+  /** The server list in the configuration file, which takes effect at the next start. */
   readonly servers: readonly ListedServer[];
-  /** Of those servers, where they stand in a dynamic configuration; null where they do not. */
+  /** The version of that list if it comes from a dynamic configuration file; otherwise null. */
   readonly listVersion: number | null;
-  /** The unread files among those. */
+  /** The names of the files that could not be read. */
   readonly closed: readonly string[];
 }
 
 /**
+ * Parses the output of the disk script, for example:
  * ```
  * myid 1
  * currentEpoch 3
@@ -245,7 +262,7 @@ export function parseOnDisk(text: string): OnDisk {
   };
 }
 
-/** A dynamic configuration whose name ends in no version is of version 0 (3.5). */
+/** A dynamic configuration file without a version suffix has version 0 (3.5). */
 function dynamicVersion(fileName: string): number | null {
   const [, digits] = /\.([0-9a-f]+)$/i.exec(fileName.trim()) ?? [];
   return digits === undefined ? 0 : versionOf(digits);
@@ -289,7 +306,7 @@ export function zookeeperProbes(site: ZookeeperSite): ZookeeperProbes {
           deadlineMs: 3_000,
         };
   const { control, configFile, configArgument } = site.settings;
-  // Without a configuration file the main class is all there is to tell it by.
+  // Without a configuration file, only the main class identifies the process.
   const process = {
     name: "java",
     words: ["org.apache.zookeeper.server.", configArgument || configFile].filter((one) => one !== ""),

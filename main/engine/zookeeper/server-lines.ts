@@ -1,42 +1,52 @@
-/** One server of the ensemble as a configuration names it. */
+/** One ensemble member as listed in a configuration. */
 export interface ListedServer {
   readonly id: number;
   readonly host: string;
   readonly quorumPort: number;
   readonly electionPort: number;
   readonly role: "participant" | "observer";
-  /** Where votes are counted by groups and weights, its own; null where a configuration names none. */
+  /** The server's group and weight in a hierarchical quorum; null if the configuration defines none. */
   readonly group: number | null;
   readonly weight: number | null;
 }
 
-/** The servers that somebody counts. */
+/** The ensemble membership according to one server or configuration file. */
 export interface ServerList {
   readonly servers: readonly ListedServer[];
-  /** False where who tells it leaves out observers, groups and weights. */
+  /** False if the source omits observers, groups and weights. */
   readonly isWhole: boolean;
-  /** Of two lists that are reconfigured by the ensemble itself, servers take the newer; null for one that is not, or where it is not told. */
+  /**
+   * The dynamic configuration version; servers adopt the newer of two lists. Null for a static list or if the version
+   * is not reported.
+   */
   readonly version: number | null;
 }
 
-/** The transaction that made a list, as a running server tells it and the name of its file ends: `version=100000000`, `zoo.cfg.dynamic.100000000`. */
+/**
+ * Parses a configuration version, which is the hexadecimal zxid that created the list. It appears in `conf` output
+ * (`version=100000000`) and in the file name (`zoo.cfg.dynamic.100000000`).
+ */
 export function versionOf(digits: string): number | null {
   const version = /^[0-9a-f]{1,16}$/i.test(digits) ? Number.parseInt(digits, 16) : Number.NaN;
   return Number.isSafeInteger(version) ? version : null;
 }
 
-/** A server that is started with the one hears of the other from those that run, and takes it before it votes (3.5). */
+/**
+ * Returns true if `own` is older than `running`. A server started with an older list learns the newer one from its
+ * peers and adopts it before voting (3.5).
+ */
 export function isOutdated(own: ServerList, running: ServerList): boolean {
   return own.version !== null && running.version !== null && own.version < running.version;
 }
 
 /**
+ * Parses a `server.N` line, or returns null for any other line. If several addresses are joined by `|`, the first is
+ * used.
  * ```
  * server.1=10.77.0.51:2888:3888:participant;0.0.0.0:2181
  * server.2=zoo2.example.com:2888:3888
  * server.3=[2001:db8::3]:2888:3888:observer
  * ```
- * Null for any other line. Of several addresses joined by `|` the first counts.
  */
 export function parseServerLine(line: string): ListedServer | null {
   const found = /^server\.(\d+)\s*=\s*(\[[^\]]+\]|[^:\s|;]+):(\d+):(\d+)([^;]*)/.exec(line.trim());
@@ -54,7 +64,7 @@ export function parseServerLine(line: string): ListedServer | null {
 }
 
 /**
- * The servers named in a text, in the order of their ids, with what further lines say of their votes.
+ * Parses all server lines in a text, sorted by ID, and applies group and weight lines such as:
  * ```
  * group.1=1:2:3
  * weight.2=0
@@ -70,7 +80,8 @@ export function serversIn(text: string): readonly ListedServer[] {
     const [, id, weight] = /^weight\.(\d+)\s*=\s*(\d+)$/.exec(line) ?? [];
     if (id !== undefined) weights.set(Number(id), Number(weight));
   }
-  // Where there are groups, a voter whose weight is left out has one (QuorumHierarchical), which a running server tells.
+  // If groups are defined, a voter's default weight is 1 (QuorumHierarchical), which is also what a running server
+  // reports.
   const leftOut = ({ role }: ListedServer): number | null => (groups.size > 0 && role === "participant" ? 1 : null);
   return lines
     .flatMap((line) => parseServerLine(line) ?? [])
@@ -82,7 +93,7 @@ export function serversIn(text: string): readonly ListedServer[] {
     .sort((one, other) => one.id - other.id);
 }
 
-/** Names all that tells two lists apart: the servers, their roles and how their votes are counted. */
+/** Formats everything that can differ between two lists: the servers, their roles, groups and weights. */
 export function listText({ servers }: ServerList): string {
   return servers.map(serverText).join(" ");
 }
@@ -97,8 +108,9 @@ function serverText({ id, host, quorumPort, electionPort, role, group, weight }:
 }
 
 /**
- * Equal for equal lists, in their order. A server is known by its number: where lists name it at different addresses (its own `0.0.0.0`, a
- * name, another network) the address is left out. Where one list is not whole, what it leaves out is compared in none.
+ * Returns one string per list, in the same order, such that equivalent lists give equal strings. Servers are identified
+ * by ID, so a host that differs between lists (`0.0.0.0`, a name, another network) is omitted. If any list is
+ * incomplete, observers, groups and weights are omitted from all.
  */
 export function comparedTexts(lists: readonly ServerList[]): readonly string[] {
   const isWhole = lists.every((list) => list.isWhole);

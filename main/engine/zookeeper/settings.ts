@@ -2,27 +2,30 @@ import type { HttpLogin, WordCall } from "../../probe/probe";
 import type { SettingFields, Site } from "../engine";
 import { tlsOf, tlsSettings } from "../shared/tls";
 
-/** What is known of one server; discovery fills it in. */
+/** The settings of one server, filled in by discovery. */
 export const zookeeperSettings = {
-  /** Where it listens for clients, as seen from its own host. */
+  /** The client address and port to connect to from the server's own host. */
   host: { kind: "text", default: "127.0.0.1" },
   port: { kind: "number", default: 2181 },
   ...tlsSettings,
-  /** Where its AdminServer listens; port 0 when it is switched off. */
+  /** The AdminServer's address and port; the port is 0 if the AdminServer is disabled. */
   adminHost: { kind: "text", default: "127.0.0.1" },
   adminPort: { kind: "number", default: 8080 },
-  /** The number in its `myid`; 0 for a standalone server. */
+  /** The ID in the server's `myid` file; 0 for a standalone server. */
   serverId: { kind: "number", default: 0 },
-  /** The address the other servers reach it at. */
+  /** The address that the other servers use to reach this server. */
   quorumAddress: { kind: "text", default: "" },
-  /** The file it was started with; empty when it was given a port and a directory instead. */
+  /**
+   * The configuration file that the server was started with; empty if it was started with a port and a directory
+   * instead.
+   */
   configFile: { kind: "text", default: "" },
-  /** The same file as its command line names it, if that is a relative path. */
+  /** The configuration file as given on the command line, if that is a relative path. */
   configArgument: { kind: "text", default: "" },
   dataDirectory: { kind: "text", default: null },
   dataLogDirectory: { kind: "text", default: "" },
   account: { kind: "text", default: "zookeeper" },
-  /** What starts and stops it, such as `systemd:zookeeper.service`. */
+  /** The service manager unit that starts and stops the server, such as `systemd:zookeeper.service`. */
   control: { kind: "text", default: "" },
   logFile: { kind: "text", default: "" },
 } as const satisfies SettingFields;
@@ -41,7 +44,7 @@ export function wordCall({ settings }: ZookeeperSite, word: string): WordCall {
   };
 }
 
-/** Null when the AdminServer is switched off. */
+/** Returns null if the AdminServer is disabled. */
 export function adminLogin({ settings: { adminHost, adminPort } }: ZookeeperSite): HttpLogin | null {
   if (adminPort === 0) return null;
   return { service: "AdminServer", target: { kind: "tcp", host: adminHost, port: adminPort }, tls: null };

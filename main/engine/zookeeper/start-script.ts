@@ -4,7 +4,7 @@ import { processPath, runElevated } from "../shared/control/host-access";
 import { scriptControl } from "../shared/control/launch";
 import type { ServiceControl } from "../shared/service-control";
 
-/** `zkServer.sh start` leaves a pid file, and no other way to start a server does. */
+/** Prints the path of zkServer.sh if the PID file matches the process. Only `zkServer.sh start` writes that file. */
 const findScript = `pid=; read -r pid <"$2"; [ "$pid" = "$1" ] || exit 0; shift 2
 for home; do [ -x "$home/bin/zkServer.sh" ] && cd "$home/bin" && echo "$PWD/zkServer.sh" && break; done; exit 0`;
 
@@ -16,7 +16,10 @@ function readClassPath({ argv }: HostProcess): readonly string[] {
   return argv[argv.findIndex((word) => word === "-cp" || word === "-classpath") + 1]?.split(":") ?? [];
 }
 
-/** Lists the likely installation directories. The script builds its paths as `HOME/bin/../lib`, which gives the surest one. */
+/**
+ * Lists the likely installation directories. zkServer.sh builds its paths as `HOME/bin/../lib`, which is the most
+ * reliable hint.
+ */
 export function listHomes(process: HostProcess, configFile: string): readonly string[] {
   const paths = [...readClassPath(process), ...process.argv.map((word) => word.replace(/^-D[\w.]+=/, ""))];
   const named = paths.flatMap((path) => /^(\/[^:]*?)\/bin\/\.\.\//.exec(path)?.[1] ?? []);
@@ -24,7 +27,10 @@ export function listHomes(process: HostProcess, configFile: string): readonly st
   return [...new Set([...named, `${findDirectory(configFile)}/..`, ...(isDebian ? ["/usr/share/zookeeper"] : [])])];
 }
 
-/** Returns the control through `zkServer.sh` if that script started the server, and otherwise the process's own control. */
+/**
+ * Returns a service control that uses `zkServer.sh` if that script started the server, and otherwise the control
+ * detected for the process.
+ */
 export async function findServerControl(
   access: NodeAccess,
   process: HostProcess,

@@ -10,7 +10,8 @@ export const zookeeperVersions: VersionSupport<EnsembleSnapshot> = {
         ? [{ member, product: "ZooKeeper", version: reading.value.version, evidence: reading.evidence.id }]
         : [];
     }),
-  // Without a quorum no server reports its version. Restarting a server that serves no clients only controls its process.
+  // Without a quorum no server reports its version. Restarting a server that is not serving only stops and starts its
+  // process, which works on any version.
   isVersionIndependent: (action, target, snapshot) =>
     action === "zookeeper/restart-server" &&
     ["stopped", "hung", "waiting"].includes(serverIn(snapshot, target)?.standing.kind ?? ""),

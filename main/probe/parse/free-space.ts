@@ -2,7 +2,7 @@ import { ParseError } from "../probe";
 import { countOf } from "./key-values";
 
 /**
- * What an account without privileges may still write where `df -Pk PATH` was asked.
+ * Parses the output of `df -Pk PATH` and returns the bytes available to an unprivileged user.
  * ```
  * Filesystem     1024-blocks     Used Available Capacity Mounted on
  * /dev/vda         263112772 12018700  83000000      13% /

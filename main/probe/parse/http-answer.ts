@@ -6,6 +6,7 @@ export interface HttpAnswer {
 }
 
 /**
+ * Parses the text of an HTTP probe response: the status line, an empty line and the body.
  * ```
  * HTTP/1.1 200 OK
  *

@@ -1,21 +1,24 @@
 import { ParseError } from "../probe";
 
-/** One JSON object, read field by field; what is not as asked is a ParseError that says what was being read. */
+/**
+ * Typed accessors for the fields of a JSON object. A missing or mistyped field throws a ParseError that names the
+ * field.
+ */
 export interface JsonObject {
   has(name: string): boolean;
   text(name: string): string;
   textOrNull(name: string): string | null;
-  /** A whole number that is not negative, as a number or as decimal text, the way protobuf writes 64 bits. */
+  /** Reads a non-negative integer, given as a number or as a decimal string (protobuf's encoding for 64-bit values). */
   count(name: string): number;
   countOrNull(name: string): number | null;
-  /** The same; protobuf's JSON leaves out a field that is zero. */
+  /** Like `count`, but returns 0 for a missing field, because protobuf's JSON omits zero values. */
   countOrZero(name: string): number;
   number(name: string): number;
-  /** Left out means false, as in protobuf's JSON. */
+  /** Reads a boolean. A missing field is false, as in protobuf's JSON. */
   flag(name: string): boolean;
   object(name: string): JsonObject;
   objectOrNull(name: string): JsonObject | null;
-  /** Left out means empty. */
+  /** Reads a list of objects. A missing field is an empty list. */
   objects(name: string): readonly JsonObject[];
   texts(name: string): readonly string[];
   numbers(name: string): readonly number[];
@@ -33,7 +36,10 @@ export function parseJsonObject(what: string, text: string): JsonObject {
   return objectOf(what, value);
 }
 
-/** Nothing where the field is left out, which JSON has no text for. */
+/**
+ * Formats a value for an error message. A missing field becomes an empty string, because JSON cannot represent
+ * undefined.
+ */
 function shown(value: unknown): string {
   return value === undefined ? "" : JSON.stringify(value);
 }
@@ -43,7 +49,10 @@ function objectOf(what: string, value: unknown): JsonObject {
   return new ParsedObject(what, value as Readonly<Record<string, unknown>>);
 }
 
-/** A class, because a large cluster's answer has a hundred thousand objects, and functions made for each of them cost more than the reading. */
+/**
+ * This is a class because a large cluster's response has 100,000 objects, and creating closures for each would cost
+ * more than parsing them.
+ */
 class ParsedObject implements JsonObject {
   constructor(
     private readonly what: string,

@@ -1,6 +1,6 @@
 import { ParseError } from "../probe";
 
-/** The lines of a text as words; empty lines are left out. */
+/** Splits text into lines and each line into words, skipping empty lines. */
 export function linesOfWords(text: string): readonly (readonly string[])[] {
   return text
     .split("\n")
@@ -9,19 +9,19 @@ export function linesOfWords(text: string): readonly (readonly string[])[] {
     .map((line) => line.split(/\s+/));
 }
 
-/** A number that is whole and not negative, or a ParseError that says what was being read. */
+/** Parses a non-negative integer. Throws a ParseError labelled with `what` if the text is invalid. */
 export function countOf(what: string, text: string | undefined): number {
   if (text === undefined || !/^\d+$/.test(text)) throw new ParseError(what, text ?? "");
   return Number(text);
 }
 
-/** A decimal number, or a ParseError that says what was being read. */
+/** Parses a decimal number. Throws a ParseError labelled with `what` if the text is invalid. */
 export function decimalOf(what: string, text: string | undefined): number {
   if (text === undefined || !/^-?\d+(\.\d+)?$/.test(text)) throw new ParseError(what, text ?? "");
   return Number(text);
 }
 
-/** The lines `name=value` of a text; the last one of a name counts. */
+/** Parses `name=value` lines. If a name is repeated, the last value wins. */
 export function pairsOf(text: string): ReadonlyMap<string, string> {
   return new Map(
     text.split("\n").flatMap((line) => {

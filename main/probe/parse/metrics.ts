@@ -1,12 +1,15 @@
 import { ParseError } from "../probe";
 
-/** The samples of a Prometheus text, by name. */
+/** Parsed Prometheus samples, looked up by metric name. */
 export interface Metrics {
-  /** The sum over all label sets of a name; null where the service tells no such thing. */
+  /** Returns the sum of a metric over all label sets, or null if the service does not export the metric. */
   sum(name: string): number | null;
-  /** The values of a name by one of its labels; empty where the service tells no such thing. */
+  /** Returns a metric's values keyed by one label. Empty if the service does not export the metric. */
   by(name: string, label: string): ReadonlyMap<string, number>;
-  /** Cumulative counts by upper bound over all label sets, in rising order, ending with +Inf; empty where there is no such histogram. */
+  /**
+   * Returns a histogram's cumulative buckets, summed over all label sets, in ascending order up to +Inf. Empty if there
+   * is no such histogram.
+   */
   histogram(name: string): readonly Bucket[];
 }
 
@@ -23,6 +26,7 @@ interface Sample {
 const sampleLine = /^([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\{(.*)\})? (NaN|[+-]?Inf|[+-]?[\d.]+(?:[eE][+-]?\d+)?)(?: \d+)?$/;
 
 /**
+ * Parses the Prometheus text format.
  * ```
  * # TYPE etcd_server_has_leader gauge
  * etcd_server_has_leader 1
@@ -61,8 +65,8 @@ function labelIn(labels: string, label: string): string {
 }
 
 /**
- * The upper bound under which the given share of what happened between two readings of a histogram lies; null where nothing happened
- * or the service was started anew in between.
+ * Returns the upper bound of the bucket that contains the quantile `share` of the observations made between two
+ * histogram readings. Returns null if there were none or the service restarted in between.
  */
 export function quantileBetween(before: readonly Bucket[], now: readonly Bucket[], share: number): number | null {
   const grown = now.map(({ upTo, count }, at) => ({ upTo, count: count - (before[at]?.count ?? Number.NaN) }));

@@ -1,7 +1,10 @@
 import { ParseError } from "../probe";
 import type { JsonObject } from "./json";
 
-/** Reads a field that no verdict depends on. If this server omits it or reports something unusable, only that metric is missing. */
+/**
+ * Reads a field that no health check depends on. Returns null if the field is missing or invalid, so that only that
+ * metric is lost.
+ */
 export function readOptional<T>(read: () => T): T | null {
   try {
     return read();
@@ -11,7 +14,10 @@ export function readOptional<T>(read: () => T): T | null {
   }
 }
 
-/** For a list or nullable field that a verdict depends on, whose absence would otherwise be read as "none". */
+/**
+ * Throws if a field is missing. Use it for a list or nullable field that a health check depends on, where a missing
+ * field would otherwise be read as "none".
+ */
 export function requireField(what: string, object: JsonObject, name: string): JsonObject {
   if (!object.has(name)) throw new ParseError(`${what}: ${name}`, "");
   return object;

@@ -1,6 +1,8 @@
 import type { ProtobufFields } from "../probe";
 
-/** What a message was read as: numbers as they are, everything with a length as its bytes. */
+/**
+ * The fields of a decoded protobuf message, by field number. Varints are numbers, and all other values are raw bytes.
+ */
 export type DecodedFields = ReadonlyMap<number, number | Buffer>;
 
 export function encodeFields(fields: ProtobufFields): Buffer {
@@ -13,7 +15,7 @@ export function encodeFields(fields: ProtobufFields): Buffer {
   );
 }
 
-/** With its length before it. */
+/** Prefixes the bytes with their length as a varint. */
 export function delimited(bytes: Buffer): Buffer {
   return Buffer.concat([varint(bytes.length), bytes]);
 }
@@ -25,13 +27,19 @@ function varint(value: number): Buffer {
   return Buffer.from([...bytes, rest]);
 }
 
-/** Reads what lies behind a length, and what follows it. Throws RangeError where the bytes end before. */
+/**
+ * Splits a buffer into its leading length-prefixed value and the remaining bytes. Throws RangeError if the buffer is
+ * truncated.
+ */
 export function takeDelimited(bytes: Buffer): { readonly inside: Buffer; readonly after: Buffer } {
   const reader = readerOf(bytes);
   return { inside: reader.take(reader.number()), after: reader.take(reader.left()) };
 }
 
-/** Of a field that comes more than once the last counts. Throws RangeError on bytes that are no message. */
+/**
+ * Decodes a protobuf message. If a field is repeated, the last value wins. Throws RangeError if the bytes are not a
+ * valid message.
+ */
 export function decodeFields(bytes: Buffer): DecodedFields {
   const reader = readerOf(bytes);
   const fields = new Map<number, number | Buffer>();
@@ -58,7 +66,7 @@ function valueOf(reader: Reader, kind: number): number | Buffer {
 }
 
 interface Reader {
-  /** Of a negative number, which takes ten bytes, only its size is right. */
+  /** Reads a varint. A negative number takes ten bytes; it is consumed correctly, but the returned value is wrong. */
   number(): number;
   take(length: number): Buffer;
   left(): number;

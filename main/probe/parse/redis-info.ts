@@ -1,13 +1,16 @@
 import { ParseError } from "../probe";
 import { wordsOf } from "./redis-reply";
 
-/** What INFO says of a data server or a sentinel. What a version or mode does not tell is null. */
+/**
+ * The parsed INFO reply of a data server or a sentinel. Fields that the server's version or mode does not report are
+ * null.
+ */
 export interface RedisInfo {
   readonly product: "Redis" | "Valkey";
   readonly version: string;
   /** `cluster`, `standalone` or `sentinel`. */
   readonly mode: string;
-  /** Another one after every start. */
+  /** Changes on every server restart. */
   readonly runId: string;
   readonly processId: number;
   readonly port: number;
@@ -21,7 +24,7 @@ export interface RedisInfo {
   /** Null on a sentinel. */
   readonly replication: RedisReplication | null;
   readonly keyCount: number;
-  /** Of the keys those that have a time to live. */
+  /** The number of keys that have a TTL. */
   readonly expiringKeyCount: number;
   /** Null on a data server. */
   readonly sentinel: { readonly isTilted: boolean; readonly tiltSeconds: number | null } | null;
@@ -29,7 +32,7 @@ export interface RedisInfo {
 
 export interface RedisClients {
   readonly connected: number;
-  /** Of the cluster's bus; they count against the limit as clients do. */
+  /** Cluster bus connections, which count against maxclients like client connections. */
   readonly busConnections: number;
   readonly most: number | null;
   readonly blocked: number | null;
@@ -39,10 +42,10 @@ export interface RedisMemory {
   readonly usedBytes: number;
   readonly residentBytes: number | null;
   readonly datasetBytes: number | null;
-  /** 0: no limit. */
+  /** The maxmemory setting; 0 means no limit. */
   readonly mostBytes: number;
   readonly policy: string;
-  /** Resident over used. */
+  /** The ratio of resident memory to used memory. */
   readonly fragmentation: number | null;
 }
 
@@ -56,7 +59,7 @@ export interface RedisPersistence {
   readonly rewriteWorked: boolean;
 }
 
-/** Counters since the start, but for the rate, which the server makes itself. */
+/** Counters since the server started, except `commandsPerSecond`, which is a rate computed by the server. */
 export interface RedisStatistics {
   readonly commandsPerSecond: number;
   readonly commands: number;
@@ -71,18 +74,18 @@ export interface RedisStatistics {
 export type RedisReplication = {
   readonly replicationId: string;
   readonly earlierReplicationId: string;
-  /** Bytes of the replication stream: written by a master, applied by a replica. */
+  /** The replication offset: bytes written by a master or applied by a replica. */
   readonly offsetBytes: number;
-  /** A replica that falls further behind than this while cut off needs a full copy. */
+  /** The replication backlog size. A disconnected replica that falls further behind than this needs a full resync. */
   readonly backlogBytes: number;
-  /** Connected replicas. A replica lists its own in a cascade. */
+  /** The connected replicas. With chained replication, a replica lists its own sub-replicas. */
   readonly replicas: readonly ToldReplica[];
-  /** A FAILOVER command has not finished, and writes are paused. Always false before 6.2. */
+  /** True while a FAILOVER command is in progress and writes are paused. Always false before Redis 6.2. */
   readonly isFailingOver: boolean;
 } & (
   | {
       readonly role: "master";
-      /** Replicas that count for min-replicas-to-write; null where that is not set. */
+      /** The number of replicas that count toward min-replicas-to-write, or null if that option is not set. */
       readonly goodReplicaCount: number | null;
     }
   | {
@@ -90,11 +93,11 @@ export type RedisReplication = {
       readonly masterHost: string;
       readonly masterPort: number;
       readonly isLinkUp: boolean;
-      /** Null where it is up, or was never up since the server was started. */
+      /** Null if the link is up, or has never been up since the server started. */
       readonly linkDownSeconds: number | null;
       readonly lastHeardSeconds: number | null;
       readonly isSyncing: boolean;
-      /** 0: never to be promoted by a sentinel. */
+      /** The replica priority. Sentinel never promotes a replica with priority 0. */
       readonly priority: number;
     }
 );
@@ -108,13 +111,13 @@ export interface ToldReplica {
 }
 
 /**
+ * Parses the reply to INFO. Valkey keeps the field names of Redis 7.2 and adds its own.
  * ```
  * # Replication
  * role:master
  * connected_slaves:1
  * slave0:ip=10.77.0.15,port=6379,state=online,offset=3755,lag=1
  * ```
- * Valkey keeps the names of Redis 7.2 and adds its own.
  */
 export function parseInfo(text: string): RedisInfo {
   const fields = fieldsOf(wordsOf("INFO", text));
@@ -157,7 +160,7 @@ export function parseInfo(text: string): RedisInfo {
   };
 }
 
-/** `db0:keys=108,expires=0,avg_ttl=0` */
+/** Sums one counter over all keyspace lines, such as `db0:keys=108,expires=0,avg_ttl=0`. */
 function keyspaceSum(fields: Fields, count: RegExp): number {
   return fields.all
     .filter(([name]) => /^db\d+$/.test(name))
@@ -176,7 +179,7 @@ function memoryOf(fields: Fields): RedisMemory {
 }
 
 function persistenceOf(fields: Fields): RedisPersistence {
-  // A field that an older server lacks tells of no failure it could have.
+  // A status field that an older server does not report is treated as ok.
   const worked = (name: string): boolean => (fields.maybe(name) ?? "ok") === "ok";
   return {
     isLoading: fields.number("loading") === 1 || fields.maybeNumber("async_loading") === 1,
@@ -218,19 +221,23 @@ function replicationOf(fields: Fields): RedisReplication {
   };
 }
 
-/** A clock that was set back after the start makes a link look down for longer than the server runs. */
+/**
+ * A tolerance for clock changes: if the clock was set back after startup, a link can appear to be down for longer than
+ * the server's uptime.
+ */
 const clockSetBackSeconds = 86_400;
 
 /**
- * -1 for a link that was never up since the start. Servers before redis#8785 (2021) take the time from 0 there, and so tell the Unix time:
- * a link that is down for longer than the server runs was never up.
+ * Returns how long the link to the master has been down, or null if it was never up. Redis reports -1 in that case.
+ * Servers before redis#8785 (2021) report the current Unix time instead, so a downtime longer than the uptime also
+ * means that the link was never up.
  */
 function linkDownSecondsOf(fields: Fields): number | null {
   const told = notNegative(fields.maybeNumber("master_link_down_since_seconds"));
   return told === null || told > fields.number("uptime_in_seconds") + clockSetBackSeconds ? null : told;
 }
 
-/** `ip=10.77.0.15,port=6379,state=online,offset=3755,lag=1` */
+/** Parses a replica entry such as `ip=10.77.0.15,port=6379,state=online,offset=3755,lag=1`. */
 function replicaOf(value: string): ToldReplica {
   const found = /^ip=(.+),port=(\d+),state=(\w+),offset=(\d+),lag=(-?\d+)/.exec(value);
   if (found === null) throw new ParseError("a replica in INFO", value);
@@ -238,7 +245,7 @@ function replicaOf(value: string): ToldReplica {
   return { host, port: Number(port), state, offsetBytes: Number(offset), lagSeconds: Number(lag) };
 }
 
-/** -1 stands for "does not apply". */
+/** Converts negative values to null, because Redis uses -1 for "not applicable". */
 function notNegative(value: number | null): number | null {
   return value === null || value < 0 ? null : value;
 }
@@ -251,7 +258,7 @@ interface Fields {
   maybeNumber(name: string): number | null;
 }
 
-/** Lines of `name:value` by name; headings and empty lines are left out. Also the form of CLUSTER INFO. */
+/** Parses the `name:value` lines of INFO or CLUSTER INFO, skipping section headers and empty lines. */
 export function fieldsOf(text: string): Fields {
   const all = text
     .split("\n")

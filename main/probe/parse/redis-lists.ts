@@ -1,12 +1,15 @@
 import { ParseError } from "../probe";
 import { isList, replyOf, wordsOf, type RedisReply } from "./redis-reply";
 
-/** `["cluster-node-timeout","15000",…]`, as CONFIG GET and SENTINEL MASTER answer. */
+/**
+ * Parses a flat list of names and values, as returned by CONFIG GET and SENTINEL MASTER:
+ * `["cluster-node-timeout","15000",…]`.
+ */
 export function parsePairs(what: string, text: string): ReadonlyMap<string, string> {
   return pairsOf(what, replyOf(what, text));
 }
 
-/** A list of such lists, as SENTINEL REPLICAS answers. */
+/** Parses a list of name-value lists, as returned by SENTINEL REPLICAS. */
 export function parsePairLists(what: string, text: string): readonly ReadonlyMap<string, string>[] {
   const reply = replyOf(what, text);
   if (!isList(reply)) throw new ParseError(what, text);
@@ -24,7 +27,7 @@ function pairsOf(what: string, reply: RedisReply): ReadonlyMap<string, string> {
   );
 }
 
-/** A call the server found slow. Its arguments are data of users and are not kept. */
+/** An entry of the Redis slow log. The command's arguments are user data and are not stored. */
 export interface SlowCall {
   readonly at: number;
   readonly microseconds: number;
@@ -32,7 +35,7 @@ export interface SlowCall {
   readonly client: string;
 }
 
-/** `[[0,1795470867,8,["config","set","…"],"127.0.0.1:57402",""],…]` */
+/** Parses the reply to SLOWLOG GET: `[[0,1795470867,8,["config","set","…"],"127.0.0.1:57402",""],…]`. */
 export function parseSlowCalls(text: string): readonly SlowCall[] {
   const reply = replyOf("SLOWLOG GET", text);
   if (!isList(reply)) throw new ParseError("SLOWLOG GET", text);
@@ -51,16 +54,17 @@ export function parseSlowCalls(text: string): readonly SlowCall[] {
   });
 }
 
-/** A connection of the server, as CLIENT LIST tells it. */
+/** A client connection, as reported by CLIENT LIST. */
 export interface ToldClient {
   readonly address: string;
   readonly name: string;
   readonly ageSeconds: number;
-  /** Bytes waiting in its output list. */
+  /** The size of the client's output buffer. */
   readonly outputBytes: number;
 }
 
 /**
+ * Parses the reply to CLIENT LIST.
  * ```
  * id=9 addr=10.77.0.15:50214 laddr=10.77.0.11:6379 fd=20 name= age=34 idle=0 flags=S db=0 … omem=0 tot-mem=22400 …
  * ```

@@ -1,10 +1,10 @@
 import { sentence } from "../../../contract/i18n/message";
 import { NotThere, ParseError } from "../probe";
 
-/** A reply of Redis as data. An integer beyond 2^53 comes as text. */
+/** A decoded Redis reply. Integers larger than 2^53 are represented as strings. */
 export type RedisReply = string | number | null | { readonly error: string } | readonly RedisReply[];
 
-/** Reads the JSON form of a reply; anything else is a ParseError that says what was being read. */
+/** Parses a Redis reply encoded as JSON. Throws a ParseError labelled with `what` if the text is not valid JSON. */
 export function parseRedisReply(what: string, text: string): RedisReply {
   try {
     return JSON.parse(text) as RedisReply;
@@ -14,12 +14,17 @@ export function parseRedisReply(what: string, text: string): RedisReply {
   }
 }
 
-/** The text of an error reply, such as `ERR This instance has cluster support disabled`, or null. */
+/**
+ * Returns the text of an error reply, such as `ERR This instance has cluster support disabled`, or null for any other
+ * reply.
+ */
 export function errorOf(reply: RedisReply): string | null {
   return typeof reply === "object" && reply !== null && "error" in reply ? reply.error : null;
 }
 
-/** A reply that is no error; an error reply is the server's own word that it has no such thing here. */
+/**
+ * Parses a reply. Throws `NotThere` for an error reply, which means that the server cannot provide the requested data.
+ */
 export function replyOf(what: string, text: string): RedisReply {
   const reply = parseRedisReply(what, text);
   const problem = errorOf(reply);
@@ -27,7 +32,7 @@ export function replyOf(what: string, text: string): RedisReply {
   return reply;
 }
 
-/** A reply of text, such as the one of INFO. */
+/** Parses a string reply, such as the reply to INFO. */
 export function wordsOf(what: string, text: string): string {
   const reply = replyOf(what, text);
   if (typeof reply !== "string") throw new ParseError(what, text);

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { ParseError } from "../probe";
 
-/** One row of a PostgreSQL answer, read column by column; every value came as PostgreSQL's own text. */
+/** Typed accessors for one row of a PostgreSQL result. All values arrive in PostgreSQL's text format. */
 export interface Row {
   text(column: string): string;
   textOrNull(column: string): string | null;
@@ -9,13 +9,15 @@ export interface Row {
   numberOrNull(column: string): number | null;
   /** PostgreSQL writes booleans as t and f. */
   flag(column: string): boolean;
-  /** Whether the answer has such a column at all; older recordings lack what was asked later. */
+  /**
+   * Returns true if the result has this column. Older test recordings lack columns that were added to a query later.
+   */
   has(column: string): boolean;
 }
 
 const rowsSchema = z.array(z.record(z.string(), z.string().nullable()));
 
-/** Reads `[{"column":"text",…},…]`; anything else is a ParseError that says what was being read. */
+/** Parses rows encoded as `[{"column":"text",…},…]`. Throws a ParseError labelled with `what` for any other input. */
 export function parseRows(what: string, text: string): readonly Row[] {
   const rows = rowsSchema.safeParse(fromJson(what, text));
   if (!rows.success) throw new ParseError(what, text);

@@ -1,4 +1,4 @@
-/** The URL that a text is, or null where it is none. */
+/** Parses a URL. Returns null if the text is not a valid URL. */
 export function urlOf(text: string): URL | null {
   try {
     return new URL(text);

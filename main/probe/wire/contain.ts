@@ -1,22 +1,22 @@
 import type { Duplex } from "node:stream";
 import { WireError } from "../wire-error";
 
-/** Who answers, for what is said of it. */
+/** Identifies a service in error messages. */
 export interface Service {
   readonly service: string;
   readonly node: string;
 }
 
 export interface Contained {
-  /** From now on one answer is awaited, of so many bytes at most. */
+  /** Starts counting the bytes of a new response, with a limit of `maxBytes`. */
   await(maxBytes: number): void;
 }
 
 /**
- * Holds a service's stream against what it carries: whatever a codec throws while it listens, and an answer beyond its limit, ends this
- * stream alone, with a WireError `garbled` or `too-large` as its error. A stream shares its SSH connection with all else that is asked of the
- * node, and an exception in a listener would end that. To be put on the outermost stream, the one a codec listens to; before `await` there is
- * no limit.
+ * Isolates failures of a service's stream. If a listener throws or a response exceeds its limit, only this stream is
+ * destroyed, with a `garbled` or `too-large` WireError. Otherwise the exception would close the SSH connection shared
+ * by all requests to the host. Apply it to the outermost stream, which the protocol decoder reads. There is no size
+ * limit until `await` is called.
  */
 export function contain(stream: Duplex, about: Service): Contained {
   const emit = stream.emit.bind(stream);
@@ -25,7 +25,7 @@ export function contain(stream: Duplex, about: Service): Contained {
   stream.emit = (event: string | symbol, ...given: unknown[]): boolean => {
     if (event === "data") {
       leftBytes -= (given[0] as Buffer).length;
-      // What still arrives of it is not for the codec.
+      // Data that arrives after the stream was destroyed is not passed to the decoder.
       if (stream.destroyed) return true;
       if (leftBytes < 0) {
         stream.destroy(new WireError("too-large", { ...about, maxBytes: most }));
@@ -39,7 +39,7 @@ export function contain(stream: Duplex, about: Service): Contained {
       return true;
     }
   };
-  // An error that comes when its reader has left is nobody's.
+  // Ignore errors that arrive after the reader has stopped listening.
   stream.on("error", () => undefined);
   return {
     await: (maxBytes) => {
@@ -50,8 +50,8 @@ export function contain(stream: Duplex, about: Service): Contained {
 }
 
 /**
- * Hands what arrives to `read`, and whatever ends the stream to `end`, as a WireError. Gives what ends it as lost. The stream is to be contained
- * before.
+ * Passes incoming data to `read`, and reports any error or close to `end` as a WireError. Returns a function that
+ * reports the connection as lost. Call `contain` on the stream first.
  */
 export function listen(
   stream: Duplex,
@@ -62,7 +62,7 @@ export function listen(
   const lose = (problem: string): void => end(new WireError("connection-lost", { ...about, problem }));
   stream.on("data", read);
   stream.on("error", (error: Error) => (error instanceof WireError ? end(error) : lose(error.message)));
-  // A channel of SSH stays half open after the server's end, and would never close by itself.
+  // Also handle "end", because an SSH channel stays half open after the server closes its side.
   for (const event of ["end", "close"]) stream.on(event, () => lose("the server closed it"));
   return lose;
 }

@@ -1,6 +1,7 @@
 /**
- * The frames of Cassandra's native protocol, version 4, which every server from 2.2 to 5 speaks. Only what reads is spoken: a statement that
- * begins with `SELECT JSON` lets the node itself turn each row into text, so that no type of Cassandra is decoded here.
+ * Encodes and decodes frames of Cassandra's native protocol version 4, which all servers from 2.2 to 5 support. Only
+ * reads are implemented. Queries use `SELECT JSON`, so the server formats each row as text and no CQL types need
+ * decoding.
  */
 export const opcodes = {
   error: 0,
@@ -21,9 +22,12 @@ export interface Frame {
 
 const headerBytes = 9;
 const hasWarnings = 8;
-/** Not `LOCAL_ONE`: `system_distributed` places its copies without regard to data centres, so that one may have none of some rows. */
+/**
+ * Consistency level ONE, not `LOCAL_ONE`: `system_distributed` places replicas without regard to data centres, so a
+ * data centre may have no replica of some rows.
+ */
 const levelOne = 1;
-/** Rows come in pages, so that no answer costs a node more memory than this many rows. */
+/** The page size, which limits the memory that one response uses on the server. */
 const pageRows = 1_000;
 
 export function requestFrame(id: number, opcode: number, body: Buffer): Buffer {
@@ -32,7 +36,10 @@ export function requestFrame(id: number, opcode: number, body: Buffer): Buffer {
   return Buffer.concat([header, body]);
 }
 
-/** Hands on each whole frame as it arrives. Throws on what is no frame of an answer, or one of more than `mostBytes`. */
+/**
+ * Creates a reader that passes each complete frame to `take`. The reader throws if the data is not a response frame or
+ * a frame exceeds `mostBytes`.
+ */
 export function createFrameReader(mostBytes: number, take: (frame: Frame) => void): (chunk: Buffer) => void {
   let chunks: Buffer[] = [];
   let unreadBytes = 0;
@@ -40,7 +47,7 @@ export function createFrameReader(mostBytes: number, take: (frame: Frame) => voi
   return (chunk) => {
     chunks.push(chunk);
     unreadBytes += chunk.length;
-    // Another service is told by its first byte; nobody waits for nine of it.
+    // Check the first byte immediately, because a different service may never send a full nine-byte header.
     if (((chunks[0] ?? chunk)[0] ?? 128) < 128) throw new Error(JSON.stringify(chunk.toString("latin1", 0, 60)));
     while (unreadBytes >= neededBytes) {
       const all = chunks.length === 1 ? (chunks[0] ?? chunk) : Buffer.concat(chunks);
@@ -61,7 +68,9 @@ export function createFrameReader(mostBytes: number, take: (frame: Frame) => voi
   };
 }
 
-/** A server's warnings stand before its answer: of tombstones, or of a count over all partitions. */
+/**
+ * Skips the warnings that precede a response body, such as those about tombstones or aggregation over all partitions.
+ */
 function withoutWarnings(flags: number, body: Buffer): Buffer {
   if ((flags & hasWarnings) === 0) return body;
   let at = 2;
@@ -74,12 +83,14 @@ export function startupBody(): Buffer {
   return Buffer.concat([short(options.length / 2), ...options.map(text)]);
 }
 
-/** SASL PLAIN, which every password authenticator of Cassandra takes. */
+/** Builds a SASL PLAIN response, which every Cassandra password authenticator accepts. */
 export function plainBody(user: string, password: string): Buffer {
   return bytes(Buffer.from(`\0${user}\0${password}`));
 }
 
-/** `page` is where the answer before ended; null for the first. */
+/**
+ * Builds the body of a QUERY frame. `page` is the paging state of the previous response, or null for the first page.
+ */
 export function queryBody(statement: string, page: Buffer | null): Buffer {
   const withPageSize = 4;
   const withPage = 8;
@@ -93,13 +104,13 @@ export function queryBody(statement: string, page: Buffer | null): Buffer {
 }
 
 export interface Page {
-  /** Each is one JSON object, as the node wrote it. */
+  /** Each row is a JSON object, as formatted by the server. */
   readonly rows: readonly string[];
-  /** Where the next page begins; null after the last. */
+  /** The paging state for the next page, or null on the last page. */
   readonly next: Buffer | null;
 }
 
-/** Reads the rows of a `SELECT JSON`, which have one column of text. Throws on any other result. */
+/** Parses the result of a `SELECT JSON`, which has a single text column. Throws for any other result. */
 export function pageOf(body: Buffer): Page {
   const rows = 2;
   if (body.readInt32BE() !== rows) throw new Error("an answer without rows");
@@ -112,7 +123,7 @@ export function pageOf(body: Buffer): Page {
     return body.subarray(at - length, at);
   };
   const next = (flags & 2) === 0 ? null : read(read(4).readInt32BE());
-  // Keyspace and table, the column's name, and its type, which is text.
+  // Skip the keyspace, table and column names, and the column type, which is always text.
   for (let names = 3; names > 0; names -= 1) read(read(2).readUInt16BE());
   read(2);
   const count = read(4).readInt32BE();

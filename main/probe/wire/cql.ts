@@ -26,13 +26,16 @@ export interface CqlWire {
 }
 
 const service = "Cassandra";
-/** No page of any table that is read comes near it. */
+/** Far larger than any result page of the tables that Evenkeel reads. */
 const mostFrameBytes = 16 << 20;
-/** The role that a new cluster has. */
+/** The default role of a new Cassandra cluster. */
 const firstRole = "cassandra";
 
 interface Session {
-  /** Settles with the answer, which may be an error that the server sent; rejects with WireError. */
+  /**
+   * Sends a request and resolves with the response frame, which may be a server error. Rejects with WireError if the
+   * connection fails or times out.
+   */
   send(opcode: number, body: Buffer, deadlineMs: number): Promise<Frame>;
   readonly isUsable: () => boolean;
   drop(): void;
@@ -44,7 +47,10 @@ interface About {
   readonly user: string;
 }
 
-/** One kept connection a node and login; answers come in any order. Its statements only read, so one that was lost may be asked again. */
+/**
+ * Creates a CQL client with one persistent connection per host and login. Responses may arrive in any order. All
+ * statements are read-only, so a lost one is safe to retry.
+ */
 export function createCqlWire(passwords: PasswordSource): CqlWire {
   const sessions = new Map<string, Promise<Session>>();
 
@@ -141,12 +147,18 @@ async function logIn(
 
 const badCredentials = 0x0100;
 
-/** `Unable to perform authentication: Cannot achieve consistency level …` says nothing of the password: nobody could be asked about it. */
+/**
+ * Returns true if the password was rejected. `Unable to perform authentication: Cannot achieve consistency level …` is
+ * not a rejection, because the server could not check the password.
+ */
 function isRefusal({ code, message }: CqlProblem): boolean {
   return code === badCredentials && !message.startsWith("Unable to perform authentication");
 }
 
-/** The answer's body, or the error that it is. Codes: native protocol 4, section 9. */
+/**
+ * Returns the body of a response, or throws a WireError for an error frame. The codes are listed in section 9 of the
+ * native protocol v4 specification.
+ */
 function answered({ opcode, body }: Frame, about: About): Buffer {
   if (opcode !== opcodes.error) return body;
   const problem = garbledUnless(about, () => problemOf(body));
@@ -172,7 +184,10 @@ interface Waiting {
 
 const mostUnanswered = 100;
 
-/** Keeps the number of a question that was given up, so that its late answer is not taken for another's. */
+/**
+ * A placeholder that reserves the stream ID of a timed-out request, so that a late response is not matched to another
+ * request.
+ */
 const givenUp: Waiting = { answer: () => undefined, lost: () => undefined };
 
 function speak(stream: Duplex, about: About, gone: () => void): Session {
@@ -210,7 +225,8 @@ function speak(stream: Duplex, about: About, gone: () => void): Session {
       return withDeadline(answer, deadlineMs, about, () => {
         if (waiting.has(id)) waiting.set(id, givenUp);
         const unanswered = [...waiting.values()].filter((one) => one === givenUp).length;
-        // One slow statement leaves the others theirs; a server that says nothing at all is given up, as one that goes on owing answers.
+        // One slow statement does not affect the others. Close the connection only if the server has sent nothing since
+        // this request, or too many requests are unanswered.
         if (heard === heardBefore || unanswered > mostUnanswered)
           end(new WireError("silent", { ...about, deadlineMs: Math.round(deadlineMs) }));
       });

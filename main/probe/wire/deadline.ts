@@ -1,6 +1,9 @@
 import { WireError } from "../wire-error";
 
-/** Rejects with WireError `silent` when the work is not over in time, after `expired` has given up what it waits on. */
+/**
+ * Applies a timeout to `work`. On timeout, calls `expired` so that the caller can cancel the work, then rejects with a
+ * `silent` WireError.
+ */
 export function withDeadline<T>(
   work: Promise<T>,
   deadlineMs: number,

@@ -8,14 +8,22 @@ import { withDeadline } from "./deadline";
 import { decodeFields, delimited, encodeFields, takeDelimited, type DecodedFields } from "../parse/protobuf";
 import { OutcomeUnknown } from "./service-login";
 
-/** Version 9 of the protocol, no service class, no authentication: the server takes the name it is given. */
+/**
+ * The connection header: RPC version 9, default service class and no authentication, so the server trusts the given
+ * user name.
+ */
 const greeting = Buffer.concat([Buffer.from("hrpc"), Buffer.from([9, 0, 0])]);
-/** Signed numbers are folded: -3 introduces the connection and is written 5, a retry count of -1 is none and is written 1. */
+/**
+ * Signed integers are zigzag-encoded: call ID -3 (connection context) is written as 5, and retry count -1 (none) as 1.
+ */
 const introduction = { callId: 5, retryCount: 1 };
 const firstCall = { callId: 0, retryCount: 0 };
 const protocolBuffers = 2;
 
-/** Puts one call to a daemon of Hadoop over a connection of its own, as `hdfs haadmin` and `dfsadmin` do with a JVM. */
+/**
+ * Sends one RPC call to a Hadoop daemon over a dedicated connection, as `hdfs haadmin` and `dfsadmin` do, but without
+ * starting a JVM.
+ */
 export async function callHadoop(
   access: NodeAccess,
   call: HadoopCall,
@@ -40,7 +48,7 @@ export async function callHadoop(
 }
 
 function requestOf({ login, protocol, method, request }: HadoopCall): Buffer {
-  // Sixteen bytes, by the protocol.
+  // The protocol requires a 16-byte client ID.
   const clientId = randomBytes(8).toString("hex");
   const packet = (header: typeof firstCall, ...parts: readonly Buffer[]): Buffer => {
     const head = { 1: protocolBuffers, 2: 0, 3: header.callId, 4: clientId, 5: header.retryCount };
@@ -61,7 +69,7 @@ interface About {
   readonly node: string;
 }
 
-/** The packet behind its length; `contain` turns what a listener throws into an error of the stream. */
+/** Reads one length-prefixed packet. `contain` converts exceptions in the listeners into stream errors. */
 function answerOn(stream: Duplex, about: About): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     let got = Buffer.alloc(0);
@@ -78,7 +86,7 @@ function answerOn(stream: Duplex, about: About): Promise<Buffer> {
   });
 }
 
-/** Fields of the answer's head. */
+/** The field numbers of the RPC response header. */
 const head = { status: 2, exceptionClass: 4, problem: 5 } as const;
 
 function textOf(packet: Buffer, { login }: HadoopCall, about: About): string {
@@ -89,7 +97,7 @@ function textOf(packet: Buffer, { login }: HadoopCall, about: About): string {
     return JSON.stringify(Object.fromEntries([...body].map(([field, value]) => [field, shown(value)])));
   }
   const thrown = nameOf(answered, head.exceptionClass).split(".").at(-1) ?? "";
-  // A stack trace follows the first line.
+  // Keep only the first line, because the rest is a stack trace.
   const problem = `${thrown}: ${nameOf(answered, head.problem).split("\n")[0] ?? ""}`;
   if (thrown === "AccessControlException" || thrown === "AuthorizationException")
     throw new WireError("permission-denied", { ...about, user: login.user, problem });
@@ -101,7 +109,7 @@ function readable<T>(about: About, read: () => T): T {
     return read();
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    // It answered, and nobody can tell what.
+    // The daemon responded, but the response cannot be decoded, so the outcome is unknown.
     throw new OutcomeUnknown(new WireError("garbled", { ...about, problem: error.message }, error));
   }
 }

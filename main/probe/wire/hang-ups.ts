@@ -2,13 +2,13 @@ import type { NodeAccess } from "../../ssh/access";
 import type { ServiceCall } from "../probe";
 import { addressOf, targetName } from "./service-login";
 
-/** Services look for idle connections about once a second. */
+/** The tolerance when comparing idle times, because services check for idle connections about once a second. */
 const playMs = 2_000;
 
 /**
- * Tells when a service ends a connection that is kept between readings. A server that dies does that at once, so its death is heard of
- * without asking anything. It proves nothing, and is only a reason to read. One that ends it as long after the call as the last time has an
- * idle timeout, or keeps no connection: that is not told again.
+ * Calls `hungUp` when a service closes a persistent connection. A crashed server does so immediately, so the crash is
+ * noticed without polling. A disconnect proves nothing and only triggers a poll. A disconnect after the same idle time
+ * as the previous one is not reported, because the service has an idle timeout or does not keep connections open.
  */
 export function hearHangUps(
   hungUp: (node: string) => void,

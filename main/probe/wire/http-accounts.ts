@@ -6,15 +6,21 @@ import { WireError } from "../wire-error";
 import type { HttpWire } from "./http";
 import { targetName, type PasswordSource } from "./service-login";
 
-/** Who asks, where the login names somebody. */
+/** The account that an HTTP login authenticates as. */
 type Account = NonNullable<HttpLogin["account"]>;
 
-/** Says in each request who asks, where its login names somebody. What changes something is still sent once: it goes out with its login. */
+/**
+ * Wraps an HTTP client so that it authenticates requests whose login has an account. Write requests are still sent only
+ * once, because they carry credentials on the first attempt.
+ */
 export function withAccounts(wire: HttpWire, passwords: PasswordSource): HttpWire {
-  /** What etcd gave for a password, for reads; it holds for some minutes. Null where its accounts are switched off. */
+  /**
+   * Cached etcd auth tokens for read requests. A token is valid for a few minutes. The value is null if etcd has
+   * authentication disabled.
+   */
   const tokens = new Map<string, string | null>();
 
-  /** Tries with a password; `use` says whether the service took it. */
+  /** Obtains a password and calls `use`, which reports whether the service accepted it. */
   async function withPassword<T>(
     access: NodeAccess,
     login: HttpLogin,
@@ -43,7 +49,7 @@ export function withAccounts(wire: HttpWire, passwords: PasswordSource): HttpWir
       return { isRight: status !== 401, answer, said: body.trim().slice(0, 200) || "401" };
     });
 
-  /** https://etcd.io/docs/v3.4/dev-guide/api_grpc_gateway/ */
+  /** Requests an etcd auth token. See https://etcd.io/docs/v3.4/dev-guide/api_grpc_gateway/ */
   const tokenFor = (
     access: NodeAccess,
     login: HttpLogin,
@@ -59,7 +65,7 @@ export function withAccounts(wire: HttpWire, passwords: PasswordSource): HttpWir
         await wire.call(access, call, ...limits),
       );
       if (status === 200) return { isRight: true, answer: parseJsonObject("etcd's token", said).text("token"), said };
-      // Its gateway would have to choose between the certificate's name and the account, and takes neither.
+      // etcd's gateway rejects a request that has both a client certificate with a CommonName and a user account.
       if (said.includes("CommonName"))
         throw new WireError("client-certificate-refused", { ...aboutOf(access, login), problem: said.trim() });
       const isOff = said.includes("authentication is not enabled");

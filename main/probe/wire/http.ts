@@ -8,7 +8,7 @@ import { contain } from "./contain";
 import { withDeadline } from "./deadline";
 import { OutcomeUnknown } from "./service-login";
 
-/** With what says who asks. */
+/** An HTTP call with its authentication headers. */
 export type SentHttpCall = HttpCall & { readonly headers?: Readonly<Record<string, string>> };
 
 export interface HttpWire {
@@ -16,7 +16,10 @@ export interface HttpWire {
   close(): void;
 }
 
-/** Plain HTTP/1.1 over dialled streams, kept open for reads; TLS is spoken on this side, with the desktop's files. */
+/**
+ * Creates an HTTP/1.1 client that runs over SSH-forwarded streams. Connections for reads are kept alive. TLS is handled
+ * on this computer.
+ */
 export function createHttpWire(): HttpWire {
   const kept = new Map<string, DialAgent>();
 
@@ -32,14 +35,15 @@ export function createHttpWire(): HttpWire {
     try {
       return await exchange(access, call, agent, deadlineMs, maxBytes);
     } catch (error) {
-      // A kept connection that the service has just closed says nothing about the service; a read may be asked again.
+      // Retry the read once, because the service may just have closed an idle keep-alive connection, which does not
+      // indicate a failure.
       if (!(error instanceof OutcomeUnknown) || error.problem.kind !== "connection-lost") throw error;
       return exchange(access, call, agent, deadlineMs, maxBytes);
     }
   }
 
   return {
-    // What changes something goes out once, on a connection of its own.
+    // A write request is sent only once, on a dedicated connection.
     call: (access, call, deadlineMs, maxBytes) =>
       call.method === "GET" || call.reads === true
         ? read(access, call, deadlineMs, maxBytes)
@@ -60,7 +64,7 @@ class DialAgent extends Agent {
   ): Duplex | null | undefined {
     this.dial().then(
       (stream) => done?.(null, stream),
-      // The typings want a stream beside the error; Node takes none.
+      // The type definitions require a stream together with the error, but Node does not use it.
       (error: unknown) => done?.(error as Error, undefined as unknown as Duplex),
     );
     return undefined;
@@ -110,7 +114,9 @@ async function exchange(
   }
 }
 
-/** Node's parser marks what is no HTTP by a code of its own, such as HPE_INVALID_CONSTANT. */
+/**
+ * Converts an HTTP error to a WireError. Node's parser reports invalid HTTP with codes such as HPE_INVALID_CONSTANT.
+ */
 function problemOf(error: unknown, about: About): WireError {
   const { message, code } = error as NodeJS.ErrnoException;
   return new WireError(
@@ -122,7 +128,7 @@ function problemOf(error: unknown, about: About): WireError {
 
 function answerOf(outgoing: ClientRequest, body: string | undefined, about: About, maxBytes: number): Promise<string> {
   return new Promise((resolve, reject) => {
-    // Errors may come after the first, and one that nobody listens to would end the core.
+    // Keep listening after the first error, because an unhandled error event would crash the core process.
     outgoing.on("error", reject);
     outgoing.once("response", (response) => void readAnswer(response, about, maxBytes).then(resolve, reject));
     outgoing.end(body);

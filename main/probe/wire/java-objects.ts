@@ -1,12 +1,15 @@
 /**
- * Java's serialised objects as plain data (Object Serialization Specification, chapter 6). No class is loaded and nothing is run. Nothing tells how
- * long one is but reading it, so the reader says where its bytes end too soon.
+ * Decodes Java-serialized objects into plain data (Object Serialization Specification, chapter 6), without loading
+ * classes or running code. The format has no length prefix, so the reader throws `CutShort` if it needs more bytes.
  */
 export type JavaValue = null | string | number | Buffer | JavaValue[] | JavaObject;
 
 export class JavaObject {
   readonly fields = new Map<string, JavaValue>();
-  /** What its classes wrote by themselves, such as the entries of a collection; bare bytes are a Buffer. */
+  /**
+   * The data written by the classes' own writeObject methods, such as the entries of a collection. Raw bytes are stored
+   * as a Buffer.
+   */
   readonly written: JavaValue[] = [];
   constructor(readonly className: string) {}
 }
@@ -14,11 +17,11 @@ export class JavaObject {
 class JavaClass extends JavaObject {
   readonly declared: { readonly type: string; readonly name: string }[] = [];
   writesMore = false;
-  /** The topmost first. */
+  /** The superclasses, starting with the root class. */
   ancestors: readonly JavaClass[] = [];
 }
 
-/** More bytes have to arrive. */
+/** Thrown when the input is incomplete and more bytes must be read. */
 export class CutShort extends Error {}
 
 export const tags = {
@@ -35,7 +38,10 @@ export const tags = {
 const firstHandle = 0x7e0000;
 const mostAncestors = 32;
 
-/** For ASCII, where Java's UTF-8 is everybody's. */
+/**
+ * Encodes a string with Java's two-byte length prefix. Supports only ASCII, for which Java's modified UTF-8 is the same
+ * as standard UTF-8.
+ */
 export function javaText(text: string): Buffer {
   return Buffer.concat([Buffer.from([text.length >> 8, text.length & 0xff]), Buffer.from(text, "latin1")]);
 }
@@ -50,7 +56,10 @@ export class JavaReader {
     return this.all.subarray(this.at, (this.at += count));
   }
 
-  /** Throws at the first byte that is another, so that a stranger is not waited for. */
+  /**
+   * Consumes the expected bytes. Throws at the first mismatch, so that the caller does not wait for more data from a
+   * service that uses another protocol.
+   */
   expect(wanted: readonly number[]): void {
     if (wanted.some((byte) => this.bytes(1)[0] !== byte))
       throw new Error(`it said ${JSON.stringify(this.all.toString("latin1", 0, 40))}`);
@@ -95,7 +104,7 @@ export class JavaReader {
 
   private newClass(): JavaClass {
     const made = this.kept(new JavaClass(this.text()));
-    // Eight bytes of its version, then its flags.
+    // Read the eight-byte serialVersionUID, followed by the flags byte.
     made.writesMore = (this.bytes(9).readUInt8(8) & 1) === 1;
     for (let left = this.bytes(2).readUInt16BE(); left > 0; left -= 1) {
       const type = this.bytes(1).toString("latin1");

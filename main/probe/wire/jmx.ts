@@ -7,7 +7,7 @@ import { lookup, methodOf, objectOf, openRmi, readRemote, Refusal, registryId, t
 
 const [ofBean, asWhom] = ["Ljavax/management/ObjectName;", "Ljavax/security/auth/Subject;"];
 
-/** All that is spoken: nothing here can set an attribute or call an operation. */
+/** The only remote methods that are implemented. None of them can set an attribute or invoke an operation. */
 const methods = {
   newClient: methodOf("newClient(Ljava/lang/Object;)Ljavax/management/remote/rmi/RMIConnection;"),
   queryNames: methodOf(`queryNames(${ofBean}Ljava/rmi/MarshalledObject;${asWhom})Ljava/util/Set;`),
@@ -15,7 +15,7 @@ const methods = {
   close: methodOf("close()V"),
 };
 
-/** Reads attributes of a JVM's beans without a JVM of our own, on connections that end with the call. */
+/** Reads JMX bean attributes without a local JVM. The connections are closed when the call ends. */
 export async function readBeans(
   access: NodeAccess,
   call: JmxCall,
@@ -43,7 +43,7 @@ export async function readBeans(
   }
 }
 
-/** The port that people know is a registry, which names the port of the beans. */
+/** The configured JMX port is an RMI registry, which returns the port of the actual JMX server. */
 async function asClient(open: (port: number) => Promise<Rmi>, { target, beans }: JmxCall): Promise<readonly object[]> {
   const registry = await open(target.port);
   const server = await registry.call(registryId, lookup, [text("jmxrmi")], readRemote);
@@ -83,28 +83,29 @@ function beanName(name: string): Buffer {
     Buffer.from([tags.object, tags.class]),
     javaText("javax.management.ObjectName"),
     Buffer.from("0f03a71beb6d15cf", "hex"),
-    // After its version: it writes itself, and has no fields, no place to be loaded from and no parent.
+    // The rest of the class descriptor: the class has a writeObject method, no fields, no codebase and no superclass.
     Buffer.from([3, 0, 0, tags.null, tags.end, tags.null]),
     text(name),
     Buffer.from([tags.end]),
   ]);
 }
 
-/** Of a map each key and then its value. */
+/** Returns the elements of a Java collection. For a map, keys and values alternate. */
 function entriesOf(collection: JavaValue | undefined): readonly JavaValue[] {
   return objectOf(collection).written.filter((one) => !Buffer.isBuffer(one));
 }
 
 function readNames(answer: JavaReader): readonly string[] {
   const beans = entriesOf(answer.value());
-  // Five bytes repeat a name of any size, and each is searched and asked about.
+  // Limit the number and length of names, because a five-byte reference can repeat a name of any size, and every name
+  // is scanned and queried.
   if (beans.length > 64) throw new Error("more beans than a JVM has");
   const names = beans.flatMap((name) => objectOf(name).written.find((one) => typeof one === "string") ?? []);
   if (names.some(({ length }) => length > 512)) throw new Error("a longer name than a bean has");
   return names;
 }
 
-/** A whole number, or such numbers by their names (`CompositeData`). */
+/** Reads an attribute value: an integer, or a map of named integers (`CompositeData`). */
 function readFigures(answer: JavaReader): unknown {
   const value = answer.value();
   if (value === null) return null;

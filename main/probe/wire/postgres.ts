@@ -8,7 +8,7 @@ import { contain, type Contained } from "./contain";
 import { withDeadline } from "./deadline";
 import { OutcomeUnknown, type PasswordSource } from "./service-login";
 
-/** Every value as PostgreSQL's own text, so that a recording replays exactly what the server sent. */
+/** Values stay in PostgreSQL's text format, so that a test recording replays exactly what the server sent. */
 type PostgresRow = Readonly<Record<string, string | null>>;
 
 export interface PostgresWire {
@@ -24,22 +24,25 @@ export interface PostgresWire {
 
 const service = "PostgreSQL";
 
-/** Of what is said to a login. */
+/** The size limit for the server's messages during login. */
 const mostLoginBytes = 64 << 10;
 
 interface Session {
   readonly client: Client;
   readonly contained: Contained;
-  /** Statements of one session run one after another. */
+  /** The most recently queued statement. Statements in one session run sequentially. */
   last: Promise<unknown>;
   isUsable: boolean;
 }
 
-/** One session a member, kept open unless a call ends it: a new one would start a process on the node at every read. */
+/**
+ * Creates a PostgreSQL client with one session per member. The session stays open unless a call ends it, because every
+ * new connection starts a backend process on the host.
+ */
 export function createPostgresWire(passwords: PasswordSource): PostgresWire {
   const sessions = new Map<string, Promise<Session>>();
 
-  /** Forgets this one alone: another may be kept in its place by now, and would stay open with nobody to use it. */
+  /** Removes a session only if it is still the cached one. Removing its replacement would leak that connection. */
   function forget(key: string, session: Promise<Session>): void {
     if (sessions.get(key) === session) sessions.delete(key);
   }
@@ -62,7 +65,8 @@ export function createPostgresWire(passwords: PasswordSource): PostgresWire {
             ? openSession(access, login, deadlineMs, passwords)
             : sessionOf(key, access, login, deadlineMs);
         const session = await opened;
-        // Connecting has its own deadline, and may have waited for the operator to type a password.
+        // The statement gets the full timeout, because connecting has its own and may have waited for the operator to
+        // enter a password.
         const answer = session.last.then(() => {
           mayLeave();
           return ask(session, access.node, statement, deadlineMs, maxBytes);
@@ -84,10 +88,13 @@ export function createPostgresWire(passwords: PasswordSource): PostgresWire {
   };
 }
 
-/** The server asks for a password, and none was brought. */
+/** Thrown when the server requests a password and none was supplied. */
 class PasswordWanted extends Error {}
 
-/** A password is fetched between two connections: a person takes their time over it, and the server does not wait. */
+/**
+ * Connects without a password first, and reconnects with one if the server requires it. The server would time out while
+ * the operator types the password.
+ */
 async function openSession(
   access: NodeAccess,
   login: PostgresLogin,
@@ -153,12 +160,16 @@ async function connectWith(
   return session;
 }
 
-/** A letter and four bytes of length begin each message, and none at login is longer than 16 MB. */
+/**
+ * Matches the start of a PostgreSQL message: a letter and a four-byte length, whose first byte is zero because login
+ * messages are under 16 MB.
+ */
 const ownLanguage = /^[A-Za-z]\0/;
 
 /**
- * Something that speaks, and not PostgreSQL's language, is not silent: the port is another service's. PostgreSQL itself may ask who is there and
- * then let nobody in, as where its list of databases is locked.
+ * Turns a timeout into a protocol error if the peer sent data that is not PostgreSQL's protocol, which means that
+ * another service owns the port. PostgreSQL itself can also stall after starting a login, for example if its database
+ * catalog is locked.
  */
 function notSilent(problem: WireError | SshError, firstBytes: string, node: string): WireError | SshError {
   return problem.kind === "silent" && firstBytes !== "" && !ownLanguage.test(firstBytes)
@@ -166,7 +177,10 @@ function notSilent(problem: WireError | SshError, firstBytes: string, node: stri
     : problem;
 }
 
-/** `AuthenticationGSS` and its kin, which pg has no answer to (protocol, "Message Formats"). */
+/**
+ * Authentication request types, such as `AuthenticationGSS`, that the pg library does not support (see "Message
+ * Formats" in the PostgreSQL manual).
+ */
 const unsupportedLogins: Readonly<Record<string, string>> = { "2": "Kerberos", "7": "GSSAPI", "9": "SSPI" };
 
 function unsupportedLogin(problem: WireError | SshError, node: string, user: string): WireError | null {
@@ -176,12 +190,18 @@ function unsupportedLogin(problem: WireError | SshError, node: string, user: str
   return new WireError("login-unsupported", { service, node, user, method }, problem);
 }
 
-/** pg asks its stream to connect and waits for the event; a dialled stream is connected already. */
+/**
+ * Adds a no-op connect method. The pg library calls it and waits for the connect event, but a forwarded stream is
+ * already connected.
+ */
 function connected(stream: Duplex): Duplex {
   return Object.assign(stream, { connect: () => void process.nextTick(() => stream.emit("connect")) });
 }
 
-/** Null where a statement before it has ended the session: it was not sent, and goes over a new one. */
+/**
+ * Runs a statement. Returns null without sending it if the session has already ended, so that the caller can retry on a
+ * new session.
+ */
 async function ask(
   session: Session,
   node: string,
@@ -197,7 +217,8 @@ async function ask(
     return Array.isArray(result) ? [] : result.rows;
   } catch (error) {
     const problem = toWireError(error, node, null);
-    // An answer of the server settles the statement; anything else leaves it open whether it ran.
+    // An error from the server is a definite outcome, unless it is a shutdown (57P). After any other error, it is
+    // unknown whether the statement ran.
     if (error instanceof DatabaseError && !error.code?.startsWith("57P")) throw problem;
     throw new OutcomeUnknown(problem);
   }
@@ -205,11 +226,11 @@ async function ask(
 
 function drop(session: Session): void {
   session.isUsable = false;
-  // `end` would wait for a server that may be silent.
+  // Destroy the stream directly, because `end` would wait for a server that may be unresponsive.
   (session.client as unknown as { connection: { stream: Duplex } }).connection.stream.destroy();
 }
 
-/** SQLSTATE codes of PostgreSQL, appendix A. */
+/** Maps an error to a WireError by its SQLSTATE code (PostgreSQL manual, appendix A). */
 function toWireError(error: unknown, node: string, login: PostgresLogin | null): WireError | SshError {
   if (error instanceof WireError || error instanceof SshError) return error;
   const problem = error instanceof Error ? error.message : String(error);

@@ -1,6 +1,6 @@
 import type { RedisReply } from "../parse/redis-reply";
 
-/** Redis answers a few levels deep; each level costs memory here. */
+/** The maximum nesting depth. Real Redis replies are only a few levels deep, and each level uses memory. */
 const deepest = 32;
 
 interface OpenList {
@@ -11,13 +11,13 @@ interface OpenList {
 type Next =
   | { readonly kind: "reply"; readonly reply: RedisReply; readonly end: number }
   | { readonly kind: "list"; readonly length: number; readonly end: number }
-  /** The buffer ends before it; there must be so many bytes. */
+  /** The buffer ends in the middle of an element. `neededBytes` is the buffer length needed to continue. */
   | { readonly kind: "cut"; readonly neededBytes: number };
 
 /**
- * Reads RESP 2 as it arrives and hands on each whole reply. Throws on what is no RESP.
- * The codecs there are make room for as many entries as a list says it has, which lets a garbled answer of ten bytes end the process; here
- * nothing grows but by what came.
+ * Creates an incremental RESP2 parser that passes each complete reply to `take` and throws on invalid input. Existing
+ * parsers preallocate an array's declared length, so a corrupt ten-byte reply can crash the process. This one allocates
+ * only for data that has arrived.
  */
 export function createReplyReader(take: (reply: RedisReply) => void): (chunk: Buffer) => void {
   const open: OpenList[] = [];
@@ -58,7 +58,10 @@ export function createReplyReader(take: (reply: RedisReply) => void): (chunk: Bu
   };
 }
 
-/** `+OK`, `-ERR unknown command`, `:42`, `$5` and five bytes, `$-1` for nothing, `*2` and two replies; each line ends with `\r\n`. */
+/**
+ * Parses one RESP element: `+OK`, `-ERR unknown command`, `:42`, `$5` followed by five bytes, `$-1` for null, or `*2`
+ * followed by two elements. Each line ends with CRLF.
+ */
 function readNext(bytes: Buffer, at: number): Next {
   const lineEnd = bytes.indexOf("\r\n", at);
   const type = String.fromCharCode(bytes[at] ?? 0);

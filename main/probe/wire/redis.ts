@@ -20,7 +20,7 @@ export interface RedisWire {
   close(): void;
 }
 
-/** Of what is said to a login, and of what is said unasked. */
+/** The size limit for replies during login and for unsolicited data. */
 const mostLoginBytes = 64 << 10;
 
 interface Pending {
@@ -30,17 +30,17 @@ interface Pending {
 }
 
 interface Session {
-  /** Settles with the reply, which may be an error that the server sent. */
+  /** Sends a command and resolves with the reply, which may be an error reply. */
   send(command: readonly string[], maxBytes: number): Promise<RedisReply>;
   readonly isUsable: () => boolean;
-  /** Gives it up; who still waits is told that the server is silent, which is why it is given up. */
+  /** Closes the session after a timeout, and rejects all pending commands with a `silent` error. */
   silence(): void;
   drop(): void;
 }
 
 /**
- * One kept connection a server and login. It is this file's own because a client library reconnects and sends again by itself, and a
- * command that changes something may never be sent twice.
+ * Creates a Redis client with one persistent connection per server and login. No client library is used, because
+ * libraries reconnect and resend automatically, and a command that changes state must never be sent twice.
  */
 export function createRedisWire(passwords: PasswordSource): RedisWire {
   const sessions = new Map<string, Promise<Session>>();
@@ -66,7 +66,8 @@ export function createRedisWire(passwords: PasswordSource): RedisWire {
       const leftMs = remainingMs();
       mayLeave();
       const sent = withDeadline(session.send(command, maxBytes), leftMs, about, session.silence);
-      // Only a reply settles what was sent, and it settles it whatever it says; one that cannot be read is none.
+      // Any reply, including an error reply, is a definite outcome. If no readable reply arrives, the outcome is
+      // unknown.
       const reply = await sent
         .catch((error: unknown) => {
           throw error instanceof WireError ? new OutcomeUnknown(error) : error;
@@ -106,10 +107,10 @@ async function openSession(
   const about = aboutOf(access, login);
   const session = speak(stream, about, deadlineMs, gone);
   try {
-    // PING before a login is refused with NOAUTH where one is needed, and answered where none is.
+    // An unauthenticated PING fails with NOAUTH if the server requires a login, and succeeds otherwise.
     const first = await withDeadline(session.send(["PING"], mostLoginBytes), deadlineMs, about, session.silence);
     const refusal = errorOf(first) ?? "";
-    // Both are said unasked, and the connection is closed.
+    // The server sends these two errors on connect and then closes the connection.
     if (refusal.startsWith("DENIED")) throw new WireError("login-refused", { ...about, problem: refusal });
     if (/max number of clients/i.test(refusal)) throw new WireError("too-many-clients", { ...about, problem: refusal });
     if (refusal.startsWith("NOAUTH") || (await hasUser(session, access, login, deadlineMs)))
@@ -122,8 +123,9 @@ async function openSession(
 }
 
 /**
- * Whether a server that lets everybody in knows the login's user. One that does not has no password to ask for: sentinels mostly have no
- * users, whatever the servers have that they watch. Before version 6 there were none, nor this command.
+ * Returns true if a server that allows anonymous access has the login's ACL user. If it does not, no password is
+ * requested. Sentinels often have no users even if the servers they monitor do. Redis before version 6 has neither
+ * users nor the ACL command.
  */
 async function hasUser(session: Session, access: NodeAccess, login: RedisLogin, deadlineMs: number): Promise<boolean> {
   if (login.user === "") return false;
@@ -165,7 +167,7 @@ function speak(stream: Duplex, about: About, deadlineMs: number, gone: () => voi
     stream.destroy();
     const [answered, ...others] = waiting.splice(0);
     answered?.lost(error);
-    // An answer that cannot be read is that of the first who waits; the others' will not come.
+    // An unreadable reply belongs to the first pending command. The other commands are reported as interrupted.
     const isOfOne = error.kind === "garbled" || error.kind === "too-large";
     for (const pending of others) pending.lost(isOfOne ? new WireError("interrupted", { ...about }) : error);
   };
@@ -190,12 +192,15 @@ function speak(stream: Duplex, about: About, deadlineMs: number, gone: () => voi
   };
 }
 
-/** `*2\r\n$4\r\nECHO\r\n$2\r\nhi\r\n` */
+/** Encodes a command as a RESP array of bulk strings. */
 function encode(command: readonly string[]): string {
   return `*${command.length}\r\n${command.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join("")}`;
 }
 
-/** What the login may not do is no answer of the cluster's; every other error reply is, and is handed on as one. */
+/**
+ * Throws for authentication and permission errors, because they say nothing about the cluster's state. Any other reply,
+ * including other errors, is returned unchanged.
+ */
 function refusing(reply: RedisReply, about: About): RedisReply {
   const problem = errorOf(reply);
   if (problem === null) return reply;

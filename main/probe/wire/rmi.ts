@@ -4,22 +4,31 @@ import type { WireError } from "../wire-error";
 import { contain, listen, type Service } from "./contain";
 import { CutShort, JavaObject, JavaReader, javaText, tags, type JavaValue } from "./java-objects";
 
-/** Calls of Java's remote objects over one stream, one at a time (RMI Specification, chapter 10). */
+/**
+ * A Java RMI connection, which calls remote objects over one stream, one call at a time (RMI Specification, chapter
+ * 10).
+ */
 export interface Rmi {
-  /** Rejects with `Refusal` where the method throws, else with WireError. */
+  /** Calls a remote method. Rejects with `Refusal` if the method throws, and with WireError for any other failure. */
   call<T>(objectId: Buffer, method: Buffer, given: readonly Buffer[], read: (answer: JavaReader) => T): Promise<T>;
-  /** Until this is said the JVM keeps the remote objects that it has handed out, and nothing else keeps them. */
+  /**
+   * Acknowledges the responses received so far. Until then, the JVM keeps the returned remote objects alive; nothing
+   * else holds a reference to them.
+   */
   release(): void;
 }
 
-/** The JVM answered, and would not. */
+/** Thrown when the JVM responds but refuses the call. */
 export class Refusal extends Error {}
 
 export const registryId = Buffer.alloc(22);
-/** The registry's methods go by their number and the hash of their interface. */
+/** Identifies the registry's lookup method. Registry methods are addressed by method number and interface hash. */
 export const lookup = Buffer.from("0000000244154dc9d4e63bdf", "hex");
 
-/** All other methods go by the hash of their signature. */
+/**
+ * Computes a method's identifier from the hash of its signature, which is how all methods outside the registry are
+ * addressed.
+ */
 export function methodOf(signature: string): Buffer {
   const hash = createHash("sha1").update(javaText(signature)).digest().subarray(0, 8);
   return Buffer.concat([Buffer.alloc(4, 0xff), hash.toReversed()]);
@@ -27,7 +36,7 @@ export function methodOf(signature: string): Buffer {
 
 const messages = { welcome: 0x4e, call: 0x50, answer: 0x51, release: 0x54 } as const;
 const objectsBegin = [0xac, 0xed, 0, 5, tags.bytes];
-/** Version 2 over a stream, from a client that has no address to be called back at. */
+/** The handshake: protocol version 2 over a stream, from a client without a callback address. */
 const hello = Buffer.concat([Buffer.from("JRMI\x00\x02K"), javaText(""), Buffer.alloc(4)]);
 
 export async function openRmi(stream: Duplex, about: Service, maxBytes: number): Promise<Rmi> {
@@ -69,7 +78,7 @@ function exchangeOver(stream: Duplex, about: Service): <T>(sent: Buffer, read: (
       if (ended !== null) return lose(ended);
       const chunks: Buffer[] = [];
       const hear = (chunk: Buffer): void => {
-        // Each piece has all of it read anew.
+        // Limit the number of chunks, because the whole response is parsed again after each one.
         if (chunks.push(chunk) > mostPieces) throw new Error("an answer in too many pieces");
         try {
           resolve(read(new JavaReader(Buffer.concat(chunks))));
@@ -97,11 +106,14 @@ function refusalOf(thrown: JavaValue): Refusal {
 export interface Remote {
   readonly port: number;
   readonly objectId: Buffer;
-  /** The class whose sockets it has to be reached by, as that for TLS; null for plain ones. */
+  /** The socket factory class needed to reach the object, such as the one for TLS. Null for plain sockets. */
   readonly sockets: string | null;
 }
 
-/** The host that a stub names is left out: no answer decides which host is dialled. */
+/**
+ * Reads a remote object reference. The host name in the stub is ignored, so that a response can never choose which host
+ * Evenkeel connects to.
+ */
 export function readRemote(answer: JavaReader): Remote {
   const { written } = objectOf(answer.value());
   const place = new JavaReader(Buffer.concat(written.filter((one) => Buffer.isBuffer(one))));

@@ -3,31 +3,34 @@ import type { SshError } from "../../ssh/ssh-error";
 import type { ServiceCall, Tls } from "../probe";
 import type { WireError } from "../wire-error";
 
-/** An account of a service as a password is asked for it. */
+/** Identifies the service account for which a password is requested. */
 export interface ServiceLogin {
-  /** The service's own name, for people: PostgreSQL, Redis. */
+  /** The service name shown to the user, such as PostgreSQL or Redis. */
   readonly service: string;
   readonly user: string;
   readonly target: DialTarget;
 }
 
-/** One try at a service with a password. */
+/** One attempt to log in to a service with a password. */
 export interface PasswordTry {
-  /** Null when there is none, or none may be tried any more: the service may let the login in without. */
+  /** Null if there is no password or no attempts are left. The service may still allow a login without a password. */
   readonly secret: string | null;
-  /** Must be called: whether the service took it, or null where that did not come out. Others wait for it. */
+  /**
+   * Reports whether the service accepted the password, or null if that is unknown. Must always be called, because other
+   * logins wait for it.
+   */
   readonly settle: (isRight: boolean | null) => void;
 }
 
-/** Where a service's password comes from. */
+/** Provides the passwords for service logins. */
 export interface PasswordSource {
-  /** Waits while another server is tried with one that is not yet known to be right. */
+  /** Returns a password to try. Waits while an unverified password is being tried on another server. */
   take(node: string, login: ServiceLogin): Promise<PasswordTry>;
-  /** When `take` last stopped waiting on behalf of this node, by `performance.now()`. */
+  /** Returns the `performance.now()` time at which `take` last finished waiting for this host. */
   lastWaitEndedAt?(node: string): number | undefined;
 }
 
-/** Something that left this side and whose outcome nobody knows. */
+/** Thrown when a request was sent but it is unknown whether it took effect. */
 export class OutcomeUnknown extends Error {
   constructor(readonly problem: WireError | SshError) {
     super(problem.message);
@@ -39,7 +42,7 @@ export function targetName(target: DialTarget): string {
   return target.kind === "tcp" ? `${target.host}:${target.port}` : target.path;
 }
 
-/** To which service a call goes, by the name that people know it by. */
+/** Returns the display name, address and TLS settings of the service that a call goes to. */
 export function addressOf(call: ServiceCall): {
   readonly service: string;
   readonly target: DialTarget;

@@ -1,24 +1,24 @@
 import type { Code } from "../../../contract/i18n/message";
 import { WireError } from "../wire-error";
 
-/** What a client knows of a handshake that the other side ended. */
+/** Describes a TLS handshake that the server aborted. */
 export interface Refused {
-  /** As OpenSSL and BoringSSL name the alert: `ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED`. */
+  /** The alert's OpenSSL or BoringSSL code, such as `ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED`. */
   readonly code: string;
-  /** What is told of an alert that has no words here. */
+  /** The error text to show if the alert has no message of its own. */
   readonly problem: string;
-  /** The service had chosen version and cipher: what it refuses after that is the client. */
+  /** True if the server had already chosen a version and cipher, so a later refusal concerns the client's identity. */
   readonly isAgreed: boolean;
   readonly hasShownCertificate: boolean;
 }
 
-/** What a service says of a client's certificate; the first that fits. */
+/** Alerts about the client certificate, with their message codes. The first match wins. */
 const ofCertificates: readonly (readonly [RegExp, Code])[] = [
   [/UNKNOWN_CA/, "wire/alert.unknown-authority"],
   [/CERTIFICATE_EXPIRED/, "wire/alert.expired"],
   [/CERTIFICATE_REVOKED/, "wire/alert.revoked"],
   [/UNSUPPORTED_CERTIFICATE/, "wire/alert.unsupported"],
-  // Java says "certificate unknown" for whatever it finds wrong, an unknown authority among it.
+  // Java sends "certificate unknown" for every certificate problem, including an unknown CA.
   [/CERTIFICATE|ACCESS_DENIED/, "wire/alert.certificate"],
 ];
 
@@ -28,7 +28,7 @@ const ofHandshakes: readonly (readonly [RegExp, Code])[] = [
   [/UNRECOGNIZED_NAME/, "wire/alert.name"],
 ];
 
-/** Pure. An alert of TLS in words; null where the code is none. */
+/** Converts a TLS alert to a WireError with a readable message. Returns null if the code is not an alert. */
 export function alertIn(
   { code, problem, isAgreed, hasShownCertificate }: Refused,
   about: { readonly service: string; readonly node: string },
@@ -36,7 +36,8 @@ export function alertIn(
 ): WireError | null {
   if (!code.includes("ALERT")) return null;
   const wordsIn = (table: typeof ofHandshakes): Code | undefined => table.find(([alert]) => alert.test(code))?.[1];
-  // With TLS 1.2 OpenSSL and Go call a missing certificate a handshake that failed, as they do where no cipher fits.
+  // With TLS 1.2, OpenSSL and Go report a missing client certificate as a handshake failure, the same alert as for a
+  // cipher mismatch.
   const ofCertificate =
     wordsIn(ofCertificates) ?? (isAgreed && code.includes("HANDSHAKE_FAILURE") ? "wire/alert.certificate" : undefined);
   if (ofCertificate === undefined)

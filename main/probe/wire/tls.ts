@@ -12,27 +12,31 @@ import { withDeadline } from "./deadline";
 import { addressOf, targetName } from "./service-login";
 import { alertIn } from "./tls-alert";
 
-/** The certificates that services showed before. */
+/** The certificates that services presented on earlier connections. */
 export interface KnownCertificates {
   /**
-   * Null where this is the known one, or the first that is seen of this service, which is the known one from now on. Else the one that is known.
+   * Returns null if the certificate matches the saved one, or is the first seen for this service and is now saved.
+   * Otherwise returns the saved certificate.
    */
   check(place: ServicePlace, shown: Certificate): Certificate | null;
 }
 
-/** Where TLS is spoken to, and how. */
+/** The address and TLS settings of a service. */
 interface Service {
   readonly service: string;
   readonly target: DialTarget;
   readonly tls: Tls;
-  /** PostgreSQL is asked for TLS in its own language first. */
+  /** True for PostgreSQL, which requires an SSLRequest message before the TLS handshake. */
   readonly isAskedFirst: boolean;
 }
 
 const noFiles: Tls = { serverName: "", caFile: "", certFile: "", keyFile: "" };
 const mostFileBytes = 1 << 20;
 
-/** A node whose services are dialled as the call wants it: over TLS where its login has it, else as they are. */
+/**
+ * Wraps a host connection so that `dial` uses TLS if the call's login has TLS settings. Otherwise returns `access`
+ * unchanged.
+ */
 export function throughTls(access: NodeAccess, call: ServiceCall, known: KnownCertificates): NodeAccess {
   const service = serviceOf(call);
   if (service === null) return access;
@@ -51,7 +55,7 @@ export function throughTls(access: NodeAccess, call: ServiceCall, known: KnownCe
   };
 }
 
-/** Which certificate a service shows, known or not. Nothing but the handshake is sent. */
+/** Returns the certificate that a service presents, whether or not it is trusted. Only the TLS handshake is sent. */
 export async function presentedCertificate(
   access: NodeAccess,
   call: ServiceCall,
@@ -62,7 +66,10 @@ export async function presentedCertificate(
   return shown;
 }
 
-/** Whether a service that did not answer in the clear speaks TLS. One that wants a certificate of its client does as well. */
+/**
+ * Returns true if the service supports TLS, even if it demands a client certificate. Used after a plaintext call has
+ * failed.
+ */
 export async function speaksTls(access: NodeAccess, call: ServiceCall, deadlineMs: number): Promise<boolean> {
   try {
     await presentedCertificate(access, call, deadlineMs);
@@ -79,15 +86,17 @@ function withoutFiles(call: ServiceCall): Service {
 
 function serviceOf(call: ServiceCall): Service | null {
   const { service, target, tls } = addressOf(call);
-  // A Unix socket ends on the host as well, and no service speaks TLS there.
+  // TLS is never used on a Unix socket, because the connection is local to the host and no supported service offers TLS
+  // there.
   return tls == null || target.kind === "socket"
     ? null
     : { service, target, tls, isAskedFirst: call.kind === "postgres" };
 }
 
 /**
- * The stream ends on the host itself, whose key SSH has checked, so a certificate needs nobody to vouch for it: the first one is remembered,
- * and another one is refused until a person accepts it. Where a person named the authority's certificate, that alone decides.
+ * Throws if the certificate is not trusted. If a CA file is configured, it alone decides. Otherwise the first
+ * certificate is saved, and a different one is rejected until the operator accepts it. No CA is required because the
+ * stream ends on the host, whose SSH key has been verified.
  */
 function trust(
   node: string,
@@ -115,7 +124,7 @@ function trust(
 interface Handshake {
   readonly stream: Duplex;
   readonly shown: Certificate;
-  /** Null where the named authority vouches for it, else why it does not. */
+  /** Null if the configured CA validates the certificate; otherwise the validation error. */
   readonly vouched: string | null;
 }
 
@@ -124,13 +133,13 @@ async function handshake(access: NodeAccess, asked: Service, deadlineMs: number)
   const { serverName, caFile, certFile, keyFile } = asked.tls;
   const [ca, cert, key] = await Promise.all([caFile, certFile, keyFile].map((path) => fileAt(access, path, about)));
   const stream = await access.dial(asked.target, { deadlineMs });
-  // What TLS throws while it listens must not reach the SSH connection.
+  // Exceptions in the TLS layer's listeners must not reach the SSH connection.
   contain(stream, about);
   const begun = async (): Promise<Handshake> => {
     if (asked.isAskedFirst) await askForTls(stream, about);
     const secured = connect({
       socket: stream,
-      // What it shows is judged by `trust`, which knows more than whether some authority signed it.
+      // `trust` verifies the certificate instead, because it also handles saved certificates that no CA has signed.
       rejectUnauthorized: false,
       ...(serverName !== "" && { servername: serverName }),
       ...(serverName === "" && { checkServerIdentity: () => undefined }),
@@ -158,8 +167,8 @@ async function handshake(access: NodeAccess, asked: Service, deadlineMs: number)
 }
 
 /**
- * With TLS 1.3 a service refuses its client only after the handshake, in the midst of what a codec reads: every error of the stream is
- * put in words here, so that no codec needs to know of it.
+ * Converts every error on the TLS socket to a WireError, so that protocol decoders need no TLS handling. With TLS 1.3,
+ * a server rejects a client only after the handshake, while a decoder is already reading.
  */
 function tellInWords(
   secured: TLSSocket,
@@ -181,7 +190,7 @@ function wireErrorOf(
 ): WireError {
   const problem = error.reason ?? error.message;
   const code = error.code ?? "";
-  // There is none before the service has answered with its choice, whatever Node's types say.
+  // Despite Node's type definitions, the cipher is missing until the server has chosen one.
   const isAgreed = (secured.getCipher() as unknown) != null;
   const alert = alertIn({ code, problem, isAgreed, hasShownCertificate }, about, error);
   return (
@@ -189,7 +198,7 @@ function wireErrorOf(
   );
 }
 
-/** `SSLRequest` of PostgreSQL's protocol: one byte comes back, and nothing may come with it. */
+/** Sends PostgreSQL's `SSLRequest`. The response must be exactly one byte. */
 async function askForTls(stream: Duplex, about: { readonly service: string; readonly node: string }): Promise<void> {
   const answered = new Promise<Buffer>((resolve, reject) => {
     stream.once("data", resolve);
@@ -200,7 +209,7 @@ async function askForTls(stream: Duplex, about: { readonly service: string; read
   });
   stream.write(Buffer.from([0, 0, 0, 8, 0x04, 0xd2, 0x16, 0x2f]));
   const answer = (await answered).toString("latin1");
-  // The next bytes are for TLS alone.
+  // Pause the stream, because the following bytes belong to the TLS layer.
   stream.pause();
   if (answer === "N") throw new WireError("tls-missing", { ...about });
   if (answer !== "S") throw new WireError("garbled", { ...about, problem: JSON.stringify(answer.slice(0, 60)) });
@@ -220,10 +229,12 @@ function certificateOf(secured: TLSSocket): Certificate | null {
   };
 }
 
-/** What marks a file of the service's own host. */
+/** The path prefix that marks a file on the service's host. */
 const onHost = "host:";
 
-/** A file of the desktop or of the host; what is read on the host stays in memory. */
+/**
+ * Reads a certificate or key file from this computer or from the host. Data read from the host is kept only in memory.
+ */
 async function fileAt(
   access: NodeAccess,
   path: string,

@@ -15,24 +15,28 @@ import { createRedisWire } from "./redis";
 import { sendWord } from "./words";
 import { readZnode } from "./znode";
 
-/** Puts calls to the services behind nodes, over streams the nodes dialled. */
+/** Sends calls to the services on a host over SSH-forwarded streams. */
 export interface Wire {
   /**
-   * Sends once and gives the answer as text, in the form `Call` tells. Rejects with WireError or SshError when nothing was sent or the
-   * service refused, with OutcomeUnknown when the call left this side and no answer came. Whatever a service answers harms this call alone;
-   * an answer of more than `maxBytes` is given up. `mayLeave` is asked when the connection is there and the call is about to leave: where it
-   * throws, nothing is sent.
+   * Sends a call once and returns the response as text, in the format documented for each `Call` type. Rejects with
+   * WireError or SshError if nothing was sent or the service refused, and with `OutcomeUnknown` if the call was sent
+   * but no response arrived. A malformed response, or one larger than `maxBytes`, fails only this call. `mayLeave` runs
+   * after connecting, just before sending; if it throws, nothing is sent.
    */
   call(access: NodeAccess, call: Call, deadlineMs: number, maxBytes?: number, mayLeave?: () => void): Promise<string>;
   close(): void;
 }
 
-/** What only a few calls give, such as a recovery's, may be longer than a probe's. */
+/**
+ * The default response limit. It is higher than that of probes, because it applies only to rare calls, such as those of
+ * a recovery.
+ */
 const mostAnswerBytes = 16 << 20;
 
 /**
- * One kept connection a service and login, where its protocol has such a thing; over TLS where the login has it. `hungUp` hears of a node
- * whose service has ended one.
+ * Creates the client for all service protocols. It keeps one connection per service and login if the protocol allows
+ * that, and uses TLS if the login has TLS settings. `hungUp` is called with the host's name when a service closes a
+ * connection.
  */
 export function createWire(
   passwords: PasswordSource,
@@ -91,7 +95,10 @@ export function createWire(
   };
 }
 
-/** What changes something over HTTP goes out on a connection of its own, as soon as that is there. */
+/**
+ * Wraps `dial` to run `mayLeave` after connecting. An HTTP write uses a dedicated connection and is sent as soon as
+ * that connection opens.
+ */
 function dialledBy(access: NodeAccess, mayLeave: () => void): NodeAccess {
   return {
     ...access,
@@ -108,23 +115,27 @@ function dialledBy(access: NodeAccess, mayLeave: () => void): NodeAccess {
   };
 }
 
-/** A handshake takes two round trips; a service that speaks something else may wait for more of it. */
+/**
+ * The timeout for testing TLS support. A handshake takes two round trips, but a service without TLS may wait
+ * indefinitely for more data.
+ */
 const mostTlsMs = 2_000;
 
 function mayWantTls(call: ServiceCall): boolean {
-  // Its protocol has a privacy of its own.
+  // Hadoop RPC has its own encryption and does not use TLS.
   if (call.kind === "hadoop") return false;
-  // No setting would have it spoken over TLS.
+  // Evenkeel has no setting for JMX over TLS.
   if (call.kind === "jmx") return false;
-  // A server without a quorum ends every session at once; whether it wants TLS its words tell.
+  // A ZooKeeper server without a quorum closes every session immediately, so a TLS requirement is detected through
+  // four-letter words instead.
   if (call.kind === "znode") return false;
   const { target, tls } = addressOf(call);
   return tls == null && target.kind === "tcp";
 }
 
 /**
- * A service that takes TLS only ends what is said in the clear, each in its own way, and says of itself nothing that a person could act on:
- * where that happens it is asked for TLS, and the error tells it.
+ * Awaits a plaintext call. If it fails in a way that suggests a TLS-only service, tests for TLS and reports `takes-tls`
+ * instead. Such services reject plaintext in different ways, none of which gives the operator a useful error.
  */
 async function orTakesTls(
   access: NodeAccess,
@@ -143,12 +154,14 @@ async function orTakesTls(
   } catch (error) {
     const isUnknown = error instanceof OutcomeUnknown;
     const problem = isUnknown ? error.problem : error;
-    // The others answered something before a call left this side, so what is lost after that was not lost for want of TLS.
+    // Except for HTTP, a service has already responded once before a call is sent, so a later failure cannot be caused
+    // by missing TLS.
     const instead = isCutShort(call, problem) && (call.kind === "http" || !isUnknown) ? await takesTls() : null;
     if (instead === null) throw error;
     throw isUnknown ? new OutcomeUnknown(instead) : instead;
   }
-  // A word that is not answered at all, and what Go's servers say in the clear.
+  // Two more signs of a TLS-only service: an empty response to a four-letter word, and the plaintext error that Go's
+  // HTTPS servers return.
   const isNoAnswer =
     answer === "" || (call.kind === "http" && /^HTTP\S+ 400 [^]*HTTP request to an HTTPS server/.test(answer));
   const instead = isNoAnswer ? await takesTls() : null;
@@ -156,12 +169,12 @@ async function orTakesTls(
   return answer;
 }
 
-/** A word is answered at once or hardly ever. */
+/** A server that has not answered a four-letter word within this time is unlikely to answer at all. */
 const wordIsLateMs = 1_000;
 
 /**
- * Four letters are less than what any message of TLS begins with: a service that takes TLS only waits for the rest of it, and looks as if it
- * hung. One that keeps a word waiting is therefore asked for TLS meanwhile, on a connection of its own.
+ * Awaits a four-letter word's response, and tests for TLS on a separate connection if it is late. Four bytes are
+ * shorter than a TLS record header, so a TLS-only service waits for more data and appears to hang.
  */
 function unlessWaiting(sent: Promise<string>, takesTls: () => Promise<WireError | null>): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -175,14 +188,14 @@ function unlessWaiting(sent: Promise<string>, takesTls: () => Promise<WireError 
 }
 
 /**
- * `no pg_hba.conf entry for host "10.0.0.9", user "ops", database "postgres", no encryption`, before version 14 `SSL off`: every other refusal
- * of a login has another reason, whether or not the server speaks TLS as well.
+ * Matches `no pg_hba.conf entry for host "10.0.0.9", user "ops", database "postgres", no encryption` (`SSL off` before
+ * version 14). Other login failures are unrelated to TLS, even if the server supports it.
  */
 const unencrypted = /no encryption|SSL off|没有加密|SSL ?关闭/;
 
 function isCutShort({ kind }: ServiceCall, problem: unknown): boolean {
   if (!(problem instanceof WireError)) return false;
-  // PostgreSQL says so, in the clear; a connection that it loses was lost for another reason, as where it is slow to let anybody in.
+  // PostgreSQL reports a TLS requirement explicitly, so a lost connection has another cause, such as a slow login.
   if (kind === "postgres")
     return problem.kind === "login-refused" && unencrypted.test(String(problem.facts["problem"]));
   return problem.kind === "connection-lost" || problem.kind === "garbled";

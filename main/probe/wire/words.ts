@@ -4,7 +4,10 @@ import { WireError } from "../wire-error";
 import { contain } from "./contain";
 import { withDeadline } from "./deadline";
 
-/** Sends one word and reads until the service closes, as ZooKeeper's four-letter commands do. Only for words that read. */
+/**
+ * Sends a command such as a ZooKeeper four-letter word, and reads until the service closes the connection. Use it only
+ * for read-only commands.
+ */
 export async function sendWord(
   access: NodeAccess,
   call: WordCall,
@@ -14,7 +17,7 @@ export async function sendWord(
   return (await untilClosed(access, call, call.word, deadlineMs, maxBytes)).toString("utf8");
 }
 
-/** All that a service says to one request, after which it closes. */
+/** Sends one request and returns all data received until the service closes the connection. */
 export async function untilClosed(
   access: NodeAccess,
   call: Pick<WordCall, "service" | "target">,
@@ -44,7 +47,8 @@ export async function untilClosed(
   try {
     return await withDeadline(answered, deadlineMs, about, () => undefined);
   } catch (error) {
-    // It spoke and did not end: another service has this port, and it is not silent.
+    // If data arrived but the connection stayed open, a different service owns this port. Report a protocol error
+    // instead of a timeout.
     if (!(error instanceof WireError) || error.kind !== "silent" || bytes === 0) throw error;
     const said = Buffer.concat(chunks).toString("utf8").slice(0, 100).trim();
     throw new WireError("garbled", { ...about, problem: `it said ${JSON.stringify(said)} and did not end` });

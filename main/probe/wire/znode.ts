@@ -3,11 +3,14 @@ import type { ZnodeCall } from "../probe";
 import { WireError } from "../wire-error";
 import { untilClosed } from "./words";
 
-/** As ZooKeeper numbers them. */
+/** ZooKeeper's opcodes. */
 const requests = { getData: 4, closeSession: -11 } as const;
 const questionId = 1;
 
-/** Opens a session, asks and closes it, all sent at once. ZooKeeper's client libraries dial by themselves and take no stream of a node. */
+/**
+ * Reads a znode by sending the connect, getData and close requests in one write. ZooKeeper client libraries are not
+ * used, because they open their own sockets and cannot use an SSH-forwarded stream.
+ */
 export async function readZnode(
   access: NodeAccess,
   call: ZnodeCall,
@@ -16,9 +19,9 @@ export async function readZnode(
 ): Promise<string> {
   const no = Buffer.from([0]);
   const request = Buffer.concat([
-    // Version, the last transaction seen, how long the session lives, its id and password, and whether a server without a quorum will do.
+    // The connect request: protocol version, last zxid seen, session timeout, session ID, password and read-only flag.
     sized(integers(0, 0, 0, deadlineMs, 0, 0), sized(Buffer.alloc(16)), no),
-    // Without a watch.
+    // The getData request, without a watch.
     sized(integers(questionId, requests.getData), sized(Buffer.from(call.path)), no),
     sized(integers(questionId + 1, requests.closeSession)),
   ]);
@@ -34,7 +37,7 @@ export async function readZnode(
   }
 }
 
-/** Where the parts of a reply begin. */
+/** The byte offsets of the fields in a reply. */
 const at = { id: 4, error: 16, length: 20, data: 24 } as const;
 
 function textOf(reply: Buffer): string {

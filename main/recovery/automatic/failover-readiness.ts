@@ -3,23 +3,32 @@ import type { Finding } from "../../../contract/model/health";
 import { sentence, type Sentence } from "../../../contract/i18n/message";
 
 /**
- * That a failover was last foretold to lose little. A dead leader no longer tells how far its copies are behind, and the best of them may have
- * received nothing for days.
+ * Records when a failover was last predicted to lose little data. This must be known in advance, because a dead leader
+ * cannot report replica lag and even the best replica may be days behind.
  */
 export interface Ready {
   readonly seenAt: number;
-  /** That of the leader, by which a later look shows that one is at work. */
+  /** The leader's role, used to detect in later polls whether a leader is still running. */
   readonly role: string | null;
-  /** One look since has shown it otherwise: that one may have caught the fault halfway. */
+  /**
+   * True if one later poll showed a leader with no safe failover. A single poll is tolerated, because it may have run
+   * while the failure was occurring.
+   */
   readonly isDoubted: boolean;
 }
 
-/** One WAL file. Patroni allows 1 MiB, but here leader and copy are not asked in the same instant. */
+/**
+ * The size of one WAL segment. Patroni allows 1 MiB, but Evenkeel does not query the leader and the replica at the same
+ * instant.
+ */
 const mostLossBytes = 16 * 2 ** 20;
-/** Between that look and the first that showed the fault; a large fleet is read minutes apart. */
+/**
+ * The maximum time between the last poll that showed a safe failover and the first that showed the failure. In a large
+ * fleet, polls can be minutes apart.
+ */
 const longestGapMs = 10 * 60_000;
 
-/** Pure. After one more look. */
+/** Returns the failover readiness after a new assessment. */
 export function readyAfter(before: Ready | null, { ifGone, members, takenAt }: Assessment): Ready | null {
   const roles = new Map(
     members.map(({ member, role }) => [member, role.state === "known" ? String(role.value) : null]),
@@ -30,7 +39,10 @@ export function readyAfter(before: Ready | null, { ifGone, members, takenAt }: A
   return before.isDoubted ? null : { ...before, isDoubted: true };
 }
 
-/** Pure. Why a failover that answers this finding is a person's; null where it was foretold to lose little. */
+/**
+ * Returns the reason that a failover for this finding needs an operator's decision, or null if it was recently
+ * predicted to lose little data.
+ */
 export function whyNotReady(ready: Ready | null, { firstSeenAt }: Finding): Sentence | null {
   const isReady = ready !== null && firstSeenAt - ready.seenAt <= longestGapMs;
   return isReady ? null : sentence("recovery/held.loss-unknown", { bytes: mostLossBytes });

@@ -7,21 +7,25 @@ import { sentence, type Sentence } from "../../../contract/i18n/message";
 import { restingOf } from "../plan/guards";
 import { whyNotReady, type Ready } from "./failover-readiness";
 
-/** What is to be done by itself, and the finding it answers. */
+/** A recovery to start automatically, with the finding that it resolves. */
 export type Wish = Pick<Upcoming, "action" | "target" | "mode"> & {
   readonly kind: AutomaticKind;
   readonly finding: Finding;
 };
 
 const dayMs = 24 * 3_600_000;
-/** Of all that may start by itself on one cluster: what comes back more often has a cause that a person must find. */
+/**
+ * The daily limit on automatic recoveries per cluster. A problem that recurs more often has a root cause that an
+ * operator must find.
+ */
 const mostADay = 3;
-/** Clusters that went down within this time of each other likely did so for one reason, such as the network. */
+/** Clusters that fail within this time of each other probably share a cause, such as a network outage. */
 const togetherMs = 10 * 60_000;
 
 /**
- * Pure. What an allowed recovery would do now for a cluster: what is allowed in earnest before a dry run, and what loses nothing first; null where
- * there is nothing to do. A doubt, and what was seen only once, starts nothing. `isPassedOver`: it did not help, or is a person's.
+ * Chooses the automatic recovery to run on a cluster now, or returns null if none applies. Enabled recoveries come
+ * before dry runs, and those that lose no data come first. Unconfirmed findings and findings seen only once trigger
+ * nothing. `isPassedOver` excludes recoveries that have already failed or that need an operator.
  */
 export function wishOf(
   { findings, recoveries }: Assessment,
@@ -40,7 +44,10 @@ export function wishOf(
   return null;
 }
 
-/** The member that the finding is of, and no other in its place; of a finding about the whole cluster the one that the engine puts first. */
+/**
+ * Chooses the recovery's target. A finding about a member can target only that member. A finding about the whole
+ * cluster uses the engine's first eligible target.
+ */
 function targetOf({ targets, objections, risk }: RecoveryOffer, { subject }: Finding): string | null {
   if (objections.length > 0 || risk === "R3") return null;
   const possible = targets.filter((one) => one.objections.length === 0).map(({ target }) => target);
@@ -51,13 +58,13 @@ function targetOf({ targets, objections, risk }: RecoveryOffer, { subject }: Fin
 interface Around {
   readonly assessment: Assessment;
   readonly fleet: readonly ClusterSummary[];
-  /** Of this cluster. */
+  /** The runs of this cluster. */
   readonly runs: readonly RunRecord[];
   readonly ready: Ready | null;
   readonly nowMs: number;
 }
 
-/** Pure. Why nothing may start by itself on a cluster now, though it would help; null where it may. */
+/** Returns the reason that an applicable automatic recovery must not start now, or null if it may start. */
 export function whyHeld(
   { kind, finding }: Pick<Wish, "kind" | "finding">,
   { assessment, fleet, runs, ready, nowMs }: Around,
@@ -85,7 +92,10 @@ export function whyHeld(
   return count >= mostADay ? sentence("recovery/held.too-often", { count }) : restingOf(runs, nowMs);
 }
 
-/** Pure. What a wish answered is not found any more, and nothing that was left unread may hide it. */
+/**
+ * Returns true if the finding that triggered a recovery has cleared, and no unreachable host or unknown role could be
+ * hiding it.
+ */
 export function isCertainlyOver({ findings, setAside, members, nodes }: Assessment, { finding }: Wish): boolean {
   const isWhole =
     nodes.every(({ reachability }) => reachability.state === "reachable") &&
@@ -93,14 +103,16 @@ export function isCertainlyOver({ findings, setAside, members, nodes }: Assessme
   return isWhole && [...findings, ...setAside].every(({ code }) => code !== finding.code);
 }
 
-/** Pure. Members whose hosts show no process of them, as every engine says it in their role. */
+/** Lists the members that have no running process, which every engine reports as the role `role.stopped`. */
 export function stoppedIn({ members }: Assessment): readonly string[] {
   return members
     .filter(({ role }) => role.state === "known" && String(role.value).endsWith("/role.stopped"))
     .map(({ member }) => member);
 }
 
-/** It went down when this one did, and is so still. */
+/**
+ * Returns true if another cluster is still critical and failed at about the same time as the given finding appeared.
+ */
 function wentDownWith(row: ClusterSummary, { firstSeenAt }: Finding, nowMs: number): boolean {
   const since = row.worstFinding?.firstSeenAt ?? -Infinity;
   return levelNow(row, nowMs) === "critical" && Math.abs(firstSeenAt - since) < togetherMs;

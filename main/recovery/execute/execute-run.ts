@@ -14,7 +14,7 @@ import { followed, perform } from "./send-step";
 import { verify } from "./verify-run";
 import { watchStart } from "./watch-start";
 
-/** Sends the steps in turn, each once, and judges each by fresh readings; never throws. */
+/** Executes a run's steps in order, sending each exactly once and verifying it with fresh readings. Never throws. */
 export async function executeRun(parts: ExecutionParts, live: LiveRun, work: Work): Promise<void> {
   const trustedAt = parts.trust.count();
   try {
@@ -36,7 +36,7 @@ export async function executeRun(parts: ExecutionParts, live: LiveRun, work: Wor
   }
 }
 
-/** True when the step took effect and the next may follow. */
+/** Executes one step. Returns true if it took effect and the next step may start. */
 async function executeStep(
   parts: ExecutionParts,
   live: LiveRun,
@@ -53,14 +53,16 @@ async function executeStep(
   });
   if (before.kind === "elsewhere")
     return halt(parts, live, work, index, "skipped", sentence("recovery/way-changed", before.way));
-  // What cannot be read is no reason to leave the cluster between two steps; each step back looks anew.
+  // Roll back even if the cluster cannot be read, so that it is not left halfway. Each rollback step polls the cluster
+  // again.
   if (before.kind === "unread") return giveUp(parts, live, work, index, "skipped", before.reason);
   const missing = before.look.missing(step.postconditions);
   const ended = mustStayDown(live.run()) ? sentence("recovery/way-back-ended") : null;
   const unsafe = before.look.missing([...step.preconditions, ...step.awaited]) ?? ended;
   if (work.isUndo && missing === null && step.postconditions.length > 0) {
     const taken = live.run().steps[undoes ?? -1];
-    // What was told to stop, and runs, may stop yet: nothing is taken back of that, nor is it called undone.
+    // A server that was sent a stop command and is still running may yet stop, so the run fails instead of being
+    // reported as rolled back.
     const running = before.look.missing(step.awaited);
     if (work.wayBack !== null && taken?.state === "broken" && running !== null)
       return halt(parts, live, work, index, "skipped", taken.reason ?? running, "failed");
@@ -68,15 +70,16 @@ async function executeStep(
     return true;
   }
   if (unsafe !== null) return giveUp(parts, live, work, index, "skipped", unsafe);
-  // Asked while the readings were taken: the last moment at which nothing was sent.
+  // The user may have requested a stop during the poll. This is the last chance to stop before the command is sent.
   if (isStopAsked(live, index)) {
     const ending = live.run().steps.some(wasSent) ? "stopped" : "refused";
     return halt(parts, live, work, index, "skipped", sentence("recovery/stopped"), ending);
   }
-  // Their own command they may no longer want: the server is started without it.
+  // After a stop request, skip the user's custom command and restart the server without running it.
   if (live.isStopAsked() && isOwnCommand(step))
     return giveUp(parts, live, work, index, "skipped", sentence("recovery/stopped"));
-  // The step's own node refuses too, whatever this desktop believes; this is what all of them say.
+  // Stop if the lease was lost on the cluster as a whole. The step's own node also checks its lease when it receives
+  // the command.
   if (lost !== null) return halt(parts, live, work, index, "skipped", lost);
   change(live, index, { state: "sent", startedAt: parts.clock.nowMs(), wasSo: missing === null });
   const performed = await followed(parts, live, work, index, perform(parts, live.run(), index, effect, work.lease.id));
@@ -104,7 +107,10 @@ async function executeStep(
   }
 }
 
-/** A server that was stopped in its turn, or for a person's own command, is started all the same: what they want no more is the rest. */
+/**
+ * Returns true if a stop request applies at this step. A server that was stopped for a rolling restart or a custom
+ * command is always started again first, so the request affects only the remaining servers.
+ */
 function isStopAsked(live: LiveRun, index: number): boolean {
   if (!live.isStopAsked()) return false;
   const { steps } = live.run();
@@ -114,19 +120,22 @@ function isStopAsked(live: LiveRun, index: number): boolean {
   return !isMidTurn && !isOwnCommand(before);
 }
 
-/** What would take the run back is the very command that its node refused, or one of those that do. */
+/**
+ * Returns true if the refused command is part of the rollback or is the command that the rollback would start with. The
+ * node would refuse it again.
+ */
 function isRefusedAgain(run: RunRecord, { wayBack }: Work, index: number): boolean {
   const [first] = stepsTakenBack({ ...run, ...withStep(run, index, { state: "skipped" }) }, index);
   return wayBack !== null || first?.undo.shown === stepAt(run, index).step.shown;
 }
 
 const undoneWithinMs = 60_000;
-/** For so long commands of the way back are sent anew that certainly did not leave. */
+/** How long to keep retrying rollback commands that are known not to have been sent. */
 const unsentForMs = 60_000;
 
 /**
- * A step certainly came to nothing. Where the cluster must not be left between two steps, those before it are taken back, the last first, by
- * what was approved with the plan; else the run ends where it stands.
+ * Handles a step that is known to have had no effect. If the cluster must not be left halfway, the earlier steps are
+ * rolled back in reverse order, using the commands approved with the plan. Otherwise the run ends here.
  */
 async function giveUp(
   parts: ExecutionParts,
@@ -145,7 +154,10 @@ async function giveUp(
   return false;
 }
 
-/** Nothing has left this desktop, so nothing is repeated: what is still to be taken back is sent as new steps, after ever longer pauses. */
+/**
+ * Retries a rollback whose command was never sent, so no command can run twice. The remaining rollback is added as new
+ * steps, with increasing delays.
+ */
 async function takeBackAnew(
   parts: ExecutionParts,
   live: LiveRun,
@@ -162,7 +174,10 @@ async function takeBackAnew(
   return false;
 }
 
-/** Goes on for a desktop that died between two steps of a run, whose hosts are still kept for it; never throws. */
+/**
+ * Rolls back a run that was interrupted between two steps when Evenkeel exited, and whose lease is still held. Never
+ * throws.
+ */
 export async function takeBackLeft(
   parts: ExecutionParts,
   live: LiveRun,
@@ -176,7 +191,9 @@ export async function takeBackLeft(
   }
 }
 
-/** Each is judged like any undo; where one cannot be taken back the run stands where it is. */
+/**
+ * Rolls back the completed steps, verifying each like any undo step. If one cannot be rolled back, the run ends there.
+ */
 async function takeBack(
   parts: ExecutionParts,
   live: LiveRun,
@@ -218,7 +235,10 @@ async function takeBack(
   await verify(parts, live, back);
 }
 
-/** On disk as soon as it is seen: neither a later reading that misses it nor a new start of the app may forget it. */
+/**
+ * Returns true if rollback is no longer safe. The reason is written to the journal as soon as it is seen, so that it
+ * survives a later poll that misses it and a restart of the app.
+ */
 function isWayBackOver(live: LiveRun, look: Look): boolean {
   const run = live.run();
   const wayBackEndedBy = run.wayBackEndedBy ?? endOfWayBack(run, look);
@@ -226,10 +246,16 @@ function isWayBackOver(live: LiveRun, look: Look): boolean {
   return mustStayDown(live.run());
 }
 
-/** What a command works at is done when it ends, but a server that it started may take so long to serve. */
+/**
+ * The longest wait for a command's effect after the command exits. A server that it started can take this long to
+ * accept requests.
+ */
 const shownWithinMs = 15 * 60_000;
 
-/** What fresh readings say of a step that was sent. They may take a while to show it; a problem the node told of is not waited out. */
+/**
+ * Polls until fresh readings show the effect of a step that was sent. If the node reported an error, the step fails
+ * without waiting for the timeout.
+ */
 async function judge(
   parts: ExecutionParts,
   live: LiveRun,
@@ -242,12 +268,12 @@ async function judge(
 ): Promise<boolean> {
   const { step, startedAt } = stepAt(live.run(), index);
   const findFailedStart = watchStart(parts, step, effect, startedAt, output);
-  // A step that changes nothing leaves nothing to see: whether it was done only its node tells.
+  // A step that changes nothing has no observable effect, so only the node's response shows whether it succeeded.
   if (!step.changes && problem !== null)
     return isRefusal
       ? giveUp(parts, live, work, index, "broken", problem, output)
       : halt(parts, live, work, index, "unknown", problem, null, output);
-  // A call leaves its work to a service, which may go on for as long as the step may take.
+  // After an API call the service may keep working in the background, so wait for the step's full timeout.
   const showsMs = step.changes && step.isRemembered ? Math.min(step.deadlineMs, shownWithinMs) : step.deadlineMs;
   const until = parts.clock.monotonicMs() + showsMs;
   let missing: Sentence | null = null;
@@ -266,19 +292,19 @@ async function judge(
     const failed = seen.kind === "read" ? await findFailedStart(isRefusal) : null;
     if (failed !== null) return giveUp(parts, live, work, index, "broken", failed.reason, failed.output);
     if (isRefusal && seen.kind === "read") return giveUp(parts, live, work, index, "broken", problem ?? reason, output);
-    // Of a step that only waits there is nothing to judge: a person need not wait for it.
+    // A step that only waits has no effect to verify, so a stop request ends it immediately.
     if (!step.changes && isStopAsked(live, index))
       return halt(parts, live, work, index, "skipped", sentence("recovery/stopped"), "stopped", output);
     if (missing === null || !isDeepStrictEqual(reason, missing)) tellProgress(live, index, reason);
     missing = reason;
     await parts.pause(parts.lookEveryMs);
   } while (parts.clock.monotonicMs() < until);
-  // Its node told that it has ended: nothing of it can arrive any more.
+  // The node reported that the command exited, so it cannot take effect later and rolling back is safe.
   if (output !== null && stepsTakenBack(live.run(), index).length > 0)
     return giveUp(parts, live, work, index, "broken", problem ?? missing, output);
   if (problem !== null || showsMs === step.deadlineMs)
     return halt(parts, live, work, index, "unknown", problem ?? missing, null, output);
-  // The step tells what is missing, and the run where to look.
+  // The step records the unmet condition, and the run's verdict tells the user what to check.
   const doubt = { state: "unknown", endedAt: parts.clock.nowMs(), reason: cleaned(missing), output } as const;
   const verdict = sentence("recovery/effect-not-shown", { node: step.node, forMs: showsMs });
   end(parts, live, "in-doubt", verdict, withStep(live.run(), index, doubt).steps);

@@ -8,18 +8,18 @@ import { isAtWork, isUnsettled } from "../journal/run-state";
 import { settled } from "./settle";
 
 export interface DoubtParts extends ExecutionParts {
-  /** Null when the cluster is no longer in the inventory. */
+  /** Returns null if the cluster is no longer in the inventory. */
   readonly clusterOf: (clusterId: string) => Cluster | null;
 }
 
-/** The ways out of doubt: a person asks, the app is started anew, a host is back. */
+/** Resolves in-doubt runs. It is triggered by an operator's request, a restart of the app, or a host reconnecting. */
 export interface Doubts {
   readonly resolve: (runId: string, acts: readonly Act[]) => Promise<RunRecord>;
   readonly told: (runId: string) => Promise<RunRecord>;
   readonly hostIsBack: (clusterId: string) => Promise<void>;
 }
 
-/** A host is back before its services are. */
+/** The delays before each attempt to resolve a run, because a host becomes reachable before its services are up. */
 const settleAfterMs = [0, 5_000, 15_000, 60_000];
 
 export function createDoubts(parts: DoubtParts, { barred, openRun, presented, runNamed, write }: RunBook): Doubts {
@@ -31,12 +31,15 @@ export function createDoubts(parts: DoubtParts, { barred, openRun, presented, ru
     if (barred !== null) throw new RecoveryError("refused", barred);
     const change = await settled(parts, clusterOfRun(parts, run), run);
     const now = runNamed(runId);
-    // Settled twice at once: the second has nothing left to say.
+    // A concurrent call has already resolved the run.
     if (now.state !== "in-doubt") return presented(now);
     return write({ ...now, ...change, acts: [...now.acts, ...acts] });
   }
 
-  /** What was on its way when the app died its node tells, once it has ended; one that never came is withdrawn there. */
+  /**
+   * Waits until the nodes report the outcome of the commands that were in flight when the app exited. A command that
+   * never arrived is withdrawn on its node.
+   */
   async function told(runId: string): Promise<RunRecord> {
     const atWork = runNamed(runId).steps.filter(isAtWork);
     const until = parts.clock.monotonicMs() + Math.max(0, ...atWork.map(({ step }) => step.deadlineMs));

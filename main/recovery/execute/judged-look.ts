@@ -8,7 +8,7 @@ import type { Lease, SentStep } from "../ports";
 import { RecoveryError } from "../recovery-error";
 
 export interface JudgingParts extends LookParts, Pick<PlanningParts, "reachedAs"> {
-  /** Between two looks at what a step has done. */
+  /** The interval between polls while waiting for a step's effect. */
   readonly lookEveryMs: number;
   readonly pause: (ms: number) => Promise<void>;
 }
@@ -25,31 +25,35 @@ export type Judged =
   | { readonly kind: "unread"; readonly reason: Sentence }
   | { readonly kind: "elsewhere"; readonly way: OtherWay };
 
-/** What is so right before a step; `lost`: why it may not be sent all the same. */
+/** The cluster state just before a step. `lost` is set if a lease problem prevents the step from being sent. */
 export interface Before {
   readonly before: Judged;
   readonly lost: Sentence | null;
 }
 
-/** A host that comes and goes lets no look stand; so many in a row. */
+/**
+ * The maximum number of consecutive polls that may be invalidated by a host that keeps disconnecting and reconnecting.
+ */
 const looksAtMost = 3;
 
-/** For so long it is waited for what a step needs (in rolling work for as long as the step may take), */
+/**
+ * How long to wait for a step's awaited conditions. In a rolling operation the step's timeout applies if it is longer.
+ */
 const patienceMs = 60_000;
-/** and on the way back, where giving up leaves a server down, so long for what may take its time. */
+/** The longest wait for slow conditions during a rollback, where giving up would leave a server down. */
 const longestMs = 30 * 60_000;
 
 export interface Waiting {
-  /** Steps are taken back at once. */
+  /** True if the step is part of an immediate rollback. */
   readonly isWayBack: boolean;
-  /** What the step needs can no longer come about. */
+  /** Returns true if the step's conditions can no longer become true. */
   readonly isOver: (look: Look) => boolean;
   readonly isStopAsked: () => boolean;
 }
 
 /**
- * A look at what no other desktop can be changing. Where a step waits for something it is taken again until that is so, and each time every host
- * is asked whose turn it is.
+ * Observes the cluster and confirms the lease, so that no other Evenkeel instance can have been changing it. If the
+ * step has awaited conditions, this repeats until they are met, checking the lease on every host each time.
  */
 export async function judgedAlone(
   parts: JudgingParts,
@@ -82,7 +86,10 @@ export async function judgedAlone(
   }
 }
 
-/** It is not yet what the step needs, nor what it does. On the way back all of that may come, as a host that is read again. */
+/**
+ * Returns true if the step is neither ready nor already done, and waiting may help. During a rollback, unmet
+ * preconditions are also waited for, because a host may become reachable again.
+ */
 function mayBecomeReady(step: PlanStep, look: Look, isWayBack: boolean): boolean {
   const isLacking = look.missing(step.preconditions) !== null;
   const isAwaited = look.missing(step.awaited) !== null;
@@ -90,8 +97,9 @@ function mayBecomeReady(step: PlanStep, look: Look, isWayBack: boolean): boolean
 }
 
 /**
- * One fresh look; that there is none is a result, not an end. A look renews a lost connection, and a configuration that was changed since may
- * lead it to another host than a step was approved for: what that one shows says nothing of it.
+ * Polls the cluster once, and returns a failure as a result instead of throwing. Polling can reconnect, and a changed
+ * SSH configuration may then lead to a different host than the step was approved for. That returns `elsewhere`, because
+ * the other host's state says nothing about the step.
  */
 export async function judged(parts: JudgingParts, cluster: Cluster, steps: readonly SentStep[]): Promise<Judged> {
   try {

@@ -13,17 +13,20 @@ export interface ExecutionParts extends JudgingParts {
   readonly performer: Performer;
 }
 
-/** A run under way. Its record is changed here and nowhere else while it lives, so that no change overwrites another. */
+/** A run in progress. All changes to its record go through this object, so that they cannot overwrite each other. */
 export interface LiveRun {
   readonly run: () => RunRecord;
-  /** On disk first, then told. Throws RecoveryError `journal`, and then nothing may be sent. */
+  /**
+   * Writes a change to the journal, then emits it. Throws a RecoveryError of kind `journal` on failure, after which no
+   * command may be sent.
+   */
   readonly record: (change: Partial<RunRecord>) => void;
-  /** Told without the disk, when that is all that is left. */
+  /** Emits the run's state without writing it to the journal. */
   readonly tell: (run: RunRecord) => void;
   readonly isStopAsked: () => boolean;
 }
 
-/** What is to be sent of a run: its steps from `from` on. */
+/** The part of a run to execute: its steps from index `from` onward. */
 export interface Work {
   readonly cluster: Cluster;
   readonly lease: Lease;
@@ -32,31 +35,37 @@ export interface Work {
   readonly isUndo: boolean;
   readonly goal: readonly Condition[];
   readonly verifyWithinMs: number;
-  /** The goal must hold for so long. */
+  /** How long the goal conditions must stay true. */
   readonly watchMs: number;
-  /** Steps are taken back at once, because one after them came to nothing; null where it goes ahead, or a person undoes it. */
+  /**
+   * Set during an immediate rollback after a failed step. Null for forward execution and for an undo that an operator
+   * requested.
+   */
   readonly wayBack: WayBack | null;
 }
 
 export interface WayBack {
-  /** The step that came to nothing. */
+  /** The index of the step that failed. */
   readonly from: number;
-  /** For so long it was paused because commands did not leave this desktop. */
+  /** The total time spent waiting to retry rollback commands that could not be sent. */
   readonly pausedMs: number;
 }
 
-/** Nothing is unknown, and what took effect stays. */
+/** Ends a run between steps. The outcome of every step is known, and completed steps are not rolled back. */
 export function stop(parts: ExecutionParts, live: LiveRun, verdict: Sentence): void {
   end(parts, live, live.run().steps.some(wasSent) ? "stopped" : "refused", verdict);
 }
 
-/** What a step that was sent still waits for. Only told: the journal keeps what became of it, not each look. */
+/**
+ * Emits the condition that a sent step is still waiting for. This is not journaled, because the journal records
+ * outcomes and not every poll.
+ */
 export function tellProgress(live: LiveRun, index: number, waitsFor: Sentence): void {
   const run = live.run();
   live.tell({ ...run, ...withStep(run, index, { reason: cleaned(waitsFor) }) });
 }
 
-/** Ends the run where it stands; the steps after it say that they were not sent. */
+/** Ends the run at the given step and marks the remaining steps as skipped. */
 export function halt(
   parts: ExecutionParts,
   live: LiveRun,
@@ -98,7 +107,10 @@ export function end(
   });
 }
 
-/** The journal is gone, or a fault of this code: what is on disk last is what the next start settles, and this tells the same now. */
+/**
+ * Ends a run after a journal failure or an internal error. It reports the same state that the next startup would derive
+ * from the last record on disk.
+ */
 export function abandon(parts: ExecutionParts, live: LiveRun, problem: Sentence): void {
   const run = live.run();
   const state = abandonedState(run);
@@ -130,7 +142,7 @@ export function stepAt(run: RunRecord, index: number): RunStep {
   return step;
 }
 
-/** What a node said may stand in the facts of a sentence. */
+/** Redacts secrets from a message's parameters, which may contain output from a node. */
 export function cleaned(reason: Sentence | null): Sentence | null {
   if (reason === null) return null;
   const facts = Object.entries(reason.facts).map(([name, fact]) => [

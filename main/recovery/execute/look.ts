@@ -14,17 +14,20 @@ export interface LookParts {
   readonly trust: Trust;
 }
 
-/** A fresh look at a cluster that claims can be held against. */
+/** A fresh observation of a cluster, against which conditions can be checked. */
 export interface Look {
-  /** What the first claim that is not shown meets instead; null when all are shown. */
+  /** Returns a message that describes the first unmet condition, or null if all conditions are met. */
   missing(claims: readonly Condition[]): Sentence | null;
 }
 
-/** Older readings decide nothing. A look itself takes a few seconds at most. */
+/** Readings older than this are not used for recovery decisions. A poll takes a few seconds at most. */
 export const readingsLiveMs = 30_000;
 const retakes = 3;
 
-/** Takes fresh readings; takes them again when the desktop was away in between. Throws RecoveryError when none can be had. */
+/**
+ * Polls the cluster, and retries if the computer was suspended or its clock jumped during the poll. Throws
+ * RecoveryError if no fresh readings can be obtained.
+ */
 export async function observeFresh<F extends SettingFields, P extends Probes, S>(
   { observer, clock, trust }: LookParts,
   engine: Engine<F, P, S>,
@@ -43,7 +46,7 @@ export function lookAt(parts: LookParts, cluster: Cluster): Promise<Look> {
   return parts.engineOf(cluster).open(async (engine) => lookFrom(engine, await observeFresh(parts, engine, cluster)));
 }
 
-/** Pure. */
+/** Creates an observation that checks conditions against the given snapshot. */
 export function lookFrom<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>, snapshot: S): Look {
   return {
     missing: (claims) => claims.map((claim) => engine.judge(snapshot, claim)).find((reason) => reason !== null) ?? null,

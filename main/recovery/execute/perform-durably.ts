@@ -7,24 +7,31 @@ import { SshError } from "../../ssh/ssh-error";
 import { reasonOf } from "../../probe/run-probes";
 
 const keptOutputBytes = 64 << 10;
-/** After the link is lost a node gets this long, beyond the command's own deadline, to be reached again and to tell. */
+/**
+ * After a connection is lost, this is the extra time beyond the command's timeout for reconnecting and fetching the
+ * result.
+ */
 const patienceMs = 60_000;
-/** The first look comes soon, because most links come back at once; later ones ever more seldom. */
+/**
+ * The first status check comes quickly, because most connections recover at once. Later checks back off exponentially.
+ */
 const firstLookMs = 200;
 const longestLookMs = 2_000;
-/** From claim to start are milliseconds; one that stays claimed this long was cut down before it began. */
+/**
+ * A command starts within milliseconds of being claimed. One that stays claimed this long was killed before it started.
+ */
 const claimedForMs = 5_000;
 
 export interface DurableParts {
   readonly access: NodeAccess;
   readonly clock: Clock;
-  /** Lets a link that is down be tried again at once. */
+  /** Retries a broken connection immediately, skipping its backoff. */
   readonly retryNow: () => void;
-  /** The command restarts its host: it has ended well when that tells of another boot, and not before. */
+  /** Set if the command reboots its host. It then succeeds only once the host reports a new boot. */
   readonly reboots?: true | undefined;
 }
 
-/** Runs a command on its node at most once, and follows it over lost links until the node itself tells how it ended. */
+/** Runs a command on its node at most once, and tracks it across reconnects until the node reports how it ended. */
 export async function performDurably(
   parts: DurableParts,
   id: string,
@@ -37,17 +44,20 @@ export async function performDurably(
     const state = await parts.access.runDurably(id, command, { deadlineMs, maxBytes: keptOutputBytes }, lease);
     return await follow(parts, id, state, until);
   } catch (error) {
-    // It rejects only before anything was sent.
+    // `runDurably` rejects only if nothing was sent.
     return { kind: "not-sent", reason: reasonOf(error, parts.access.node) };
   }
 }
 
-/** What became of a command sent earlier, perhaps by an app that has ended since. Sends nothing that changes the cluster. */
+/**
+ * Fetches the outcome of a command that was sent earlier, possibly before the app was restarted. Sends nothing that
+ * changes the cluster.
+ */
 export async function recallDurably(parts: DurableParts, id: string, withinMs: number): Promise<Performed> {
   return follow(parts, id, { kind: "unseen" }, parts.clock.monotonicMs() + withinMs);
 }
 
-/** Only what the node shows settles it; when time is up before that, it is unknown. */
+/** Polls the node until it reports the command's outcome. The outcome is unknown if the deadline passes first. */
 async function follow(parts: DurableParts, id: string, first: DurableState, until: number): Promise<Performed> {
   const { node } = parts.access;
   let state = first;
@@ -69,23 +79,25 @@ async function follow(parts: DurableParts, id: string, first: DurableState, unti
       await pause(lookMs);
       lookMs = Math.min(longestLookMs, 2 * lookMs);
     }
-    // Once, because most links come back at once; a node that stays away is tried at the link's own pauses, as fail2ban and sshd want it.
+    // Skip the backoff only once. Most connections recover immediately, and repeated fast retries would trigger
+    // fail2ban or sshd's rate limits.
     if (!isHurried) parts.retryNow();
     isHurried = true;
-    // A script on its way in a server that slept may still arrive; once withdrawn it finds its id taken and does nothing.
+    // The script may still be buffered in a suspended server and arrive later. After the withdrawal it finds its ID
+    // taken and does nothing.
     try {
       state = await (state.kind === "none" || isStuck ? parts.access.withdraw(id) : parts.access.reattach(id));
     } catch (error) {
-      // Another host never heard of it, which proves nothing, and withdraws nothing either.
+      // The connection leads to a different host, which can neither report on the command nor withdraw it.
       if (error instanceof SshError && error.kind === "way-changed")
         return { kind: "unknown", reason: sentence("probe/end-elsewhere", { node, ...error.facts }) };
-      // Not reached now: nothing is known, and the next look may tell.
+      // The node is unreachable, so the state is unknown until the next poll.
       state = { kind: "unseen" };
     }
   }
 }
 
-/** Null while it is not settled. */
+/** Converts the node's command state into an outcome, or returns null if the outcome is not known yet. */
 function performedBy(node: string, state: DurableState): Performed | null {
   switch (state.kind) {
     case "none":
@@ -105,7 +117,10 @@ function performedBy(node: string, state: DurableState): Performed | null {
   }
 }
 
-/** A host that goes down ends the command, or its keeper, in whatever way: only an error of its own tells that it will not. */
+/**
+ * Returns the outcome of a reboot command. A shutdown can kill the command or its supervisor in any way, so only an
+ * error from the command itself counts as a failure.
+ */
 function rebootedBy(node: string, state: DurableState): Performed | null {
   if (state.kind !== "dead" && state.kind !== "done") return performedBy(node, state);
   if (state.isRebooted === true) return { kind: "answered", output: state.output, problem: null };
@@ -134,7 +149,7 @@ function problemOf(
   }
 }
 
-/** Tools written in Java say what is wrong first, and then where in their code. */
+/** Returns the last line that is not part of a stack trace, because Java tools print the error before the trace. */
 function lastLine(text: string): string {
   const lines = text.trim().split("\n");
   return lines.findLast((line) => !/^\s+at |^\s+\.\.\. \d+ more|^-- StackTrace --/.test(line)) ?? "";

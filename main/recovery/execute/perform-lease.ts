@@ -3,7 +3,7 @@ import { reasonOf } from "../../probe/run-probes";
 import { leaseLivesMs, type LeaseAnswer, type LeaseParts } from "../lease/lease";
 import type { LeaseHolder } from "../ports";
 
-/** What a host is told of a lease, and makes of it. */
+/** Creates the functions that send lease requests to hosts over SSH and interpret the responses. */
 export function createLeaseAsks(access: Access): Pick<LeaseParts, "ask" | "awaySince"> {
   return {
     awaySince: (node) => {
@@ -36,17 +36,22 @@ function answerOf(node: string, state: LeaseState): LeaseAnswer {
   }
 }
 
-/** In characters; all of them in any script fit into what a host keeps. */
+/**
+ * The maximum length of each field, in characters. In any alphabet, the fields together fit in the host's lease record.
+ */
 const longest = { runId: 40, operator: 40, desktop: 40, action: 80, cluster: 40 } as const;
 const fields = ["runId", "operator", "desktop", "action", "cluster"] as const;
 
-/** One word of ASCII, whatever the names are. */
+/** Encodes the lease holder as a single ASCII token, regardless of the characters in its names. */
 export function whoOf(holder: LeaseHolder): string {
   const words = fields.map((field) => Array.from(holder[field]).slice(0, longest[field]).join(""));
   return Buffer.from(words.join("\n")).toString("base64url");
 }
 
-/** Any account of the host can write an entry: what it says is shown and never believed, and the account is told where it says nothing. */
+/**
+ * Decodes the lease holder. Any account on the host can write a lease record, so this is for display only. If the
+ * record names no operator, the writer's UID is shown.
+ */
 export function holderOf({ who, account }: Pick<LeaseState & { kind: "other" }, "who" | "account">): LeaseHolder {
   const words = Buffer.from(who, "base64url").toString("utf8").split("\n");
   const [runId = "", operator = "", desktop = "", action = "", cluster = ""] =

@@ -20,7 +20,10 @@ import { type Wire } from "../../probe/wire/wire";
 
 const secretTimeoutMs = 10_000;
 
-/** Sends what changes a node: once, exactly as shown, and says honestly what became of it. */
+/**
+ * Creates the performer, which sends each change to its node at most once, exactly as shown in the plan, and reports
+ * the outcome.
+ */
 export function createPerformer(parts: {
   readonly access: Access;
   readonly wire: Wire;
@@ -68,7 +71,7 @@ export function createPerformer(parts: {
       ]),
     readStartFailure: ({ node, reachedAs }, effect, elapsedMs) =>
       readStartFailure(parts.access.node(node).by(reachedAs), effect, elapsedMs).catch((error: unknown) => {
-        // A host that cannot be asked proves no failure; the step goes on waiting for its readings.
+        // An unreachable host does not prove that the start failed, so the step keeps waiting for its postconditions.
         if (error instanceof SshError) return null;
         throw error;
       }),
@@ -107,7 +110,7 @@ export function createPerformer(parts: {
 
   async function fetchSecret({ node, call }: SecretInput): Promise<string> {
     const answer = await parts.wire.call(parts.access.node(node), call, secretTimeoutMs);
-    // No ParseError here: it would quote the answer.
+    // Do not throw ParseError here, because it would include the response, which contains the secret.
     const [row] = JSON.parse(answer) as readonly { readonly secret?: string | null }[];
     if (typeof row?.secret !== "string") throw new NotThere(sentence("probe/secret-missing", { node }));
     return `${row.secret}\n`;
@@ -118,8 +121,8 @@ export function createPerformer(parts: {
   }
 
   /**
-   * A service knows nothing of leases: its node is asked right before, and what it said holds for as long as the lease then lives. A desktop
-   * that stood still in between finds that out when the bytes are about to leave.
+   * Renews the lease on the node just before an API call, because services do not check leases. Returns a function to
+   * call immediately before sending. It throws if the lease has expired in the meantime, for example during a suspend.
    */
   async function keptLease(access: NodeAccess, leaseId: string): Promise<() => void> {
     const asked = { wallMs: parts.clock.nowMs(), monotonicMs: parts.clock.monotonicMs() };
@@ -143,7 +146,8 @@ export function createPerformer(parts: {
     const answers: string[] = [];
     try {
       for (const call of effect.kind === "calls" ? effect.calls : [effect]) {
-        // A service's kept connection is not dialled for this call, and may be of another way than the one before it.
+        // Check the SSH route again, because the call may reuse an open service connection and the route may have
+        // changed since the previous call.
         await access.ready();
         const refuseLost = await keptLease(access, leaseId);
         const output = await parts.wire.call(access, call, deadlineMs, undefined, () => {
@@ -170,10 +174,10 @@ function prependInput(command: Command, text: string): Command {
   return text === "" ? command : { ...command, stdin: `${text}${command.stdin ?? ""}` };
 }
 
-/** What an answer itself says went wrong; a service that answers an error has answered. */
+/** Returns the error reported in a service's response, or null. An error response is still a known outcome. */
 function problemIn(effect: SentCall, node: string, output: string): Sentence | null {
   switch (effect.kind) {
-    // What went wrong was thrown.
+    // These clients throw on errors, so the response never contains one.
     case "postgres":
     case "hadoop":
       return null;
@@ -194,12 +198,12 @@ function problemIn(effect: SentCall, node: string, output: string): Sentence | n
 }
 
 /**
- * Of one partition among many, where nothing is to be done for it: its preferred leader is not in sync (80) or leads already (84), or it has no
- * move to cancel (85).
+ * Kafka error codes that need no action for a partition: no error (0), the preferred leader is not in sync (80) or
+ * already leads (84), or there is no reassignment to cancel (85).
  */
 const kafkaNoErrors: readonly unknown[] = [0, 80, 84, 85];
 
-/** The first error in a response: its codes lie at several depths, each beside its words. */
+/** Returns the first error in a Kafka response. Error codes can appear at any depth, each next to its error message. */
 function kafkaProblemIn(output: string): string | null {
   let problem: string | null = null;
   JSON.parse(output, function (this: Readonly<Record<string, unknown>>, name, value: unknown) {

@@ -5,7 +5,7 @@ import { fault, judged } from "./judged-look";
 import { stepAt, tellProgress, type ExecutionParts, type LiveRun, type Work } from "./live-run";
 import type { Performed } from "../ports";
 
-/** A performer that throws has said nothing of what became of the bytes. */
+/** Sends one step. If the performer throws, the outcome is unknown, because the command may already have been sent. */
 export async function perform(
   { performer }: ExecutionParts,
   run: RunRecord,
@@ -22,14 +22,20 @@ export async function perform(
   }
 }
 
-/** A command that may take longer is looked at while it runs, */
+/** Progress is reported for commands whose timeout is longer than this. */
 const longMs = 10 * 60_000;
-/** so often. */
+/** The interval between progress polls during a long-running command. */
 const followEveryMs = 10_000;
-/** For a host that is away for longer a person need not wait: the run keeps every other recovery from its cluster. */
+/**
+ * After a reboot has taken this long, a stop request ends the wait, because the run blocks all other recoveries on its
+ * cluster.
+ */
 const usualRebootMs = 5 * 60_000;
 
-/** How far a long command has come is told from fresh readings; they decide nothing before its node has told of its end. */
+/**
+ * Waits for a command, and reports its progress from fresh readings if it is long-running. The readings do not decide
+ * the outcome until the node reports that the command has ended.
+ */
 export async function followed(
   parts: ExecutionParts,
   live: LiveRun,

@@ -9,7 +9,10 @@ import { isOwnCommand } from "../plan/own-command";
 import type { Performed } from "../ports";
 import { abandonedState, isOpen, isUndoing, unsentSkipped, wasSent } from "../journal/run-state";
 
-/** Runs that were open when the app ended: a step that was sent and not judged leaves them in doubt, between steps they are stopped. */
+/**
+ * Returns updated records for the runs that were open when the app exited. A run with a sent but unverified step
+ * becomes in doubt; a run that was between steps is stopped.
+ */
 export function interrupted(runs: readonly RunRecord[], nowMs: number): readonly RunRecord[] {
   return runs
     .filter(({ state }) => isOpen(state) && state !== "in-doubt")
@@ -27,13 +30,14 @@ export function interrupted(runs: readonly RunRecord[], nowMs: number): readonly
     });
 }
 
-/** How long a node is asked what it remembers; one that cannot be reached by then has told nothing. */
+/** How long to wait for a node to report the outcome of a recorded command. After that, the outcome stays unknown. */
 const recallWithinMs = 20_000;
 
 /**
- * What evidence says of a run in doubt: what the node remembers of the step in doubt, then two fresh looks in a row. Its goal reached
- * settles all of it; a step in doubt that shows its effect settles the step, and so does a node that proves it never ran or tells how it
- * went wrong, where no look shows the effect. Everything else leaves it in doubt, with what is missing.
+ * Tries to resolve an in-doubt run from the node's record of the uncertain step and two consecutive polls. If the goal
+ * is reached, the whole run is resolved. Otherwise the step is resolved if its effect is visible, or if the node proves
+ * that it never ran or reports that it failed. In all other cases the run stays in doubt, and the verdict names the
+ * unmet condition.
  */
 export async function settled(parts: ExecutionParts, cluster: Cluster, run: RunRecord): Promise<Partial<RunRecord>> {
   const steps = await Promise.all(run.steps.map((step, index) => recalled(parts, cluster, run, step, index)));
@@ -61,14 +65,17 @@ function settledBy(run: RunRecord, steps: readonly Recalled[], first: Judged, se
   return { ...moved(run, "stopped"), steps: ended, verdict };
 }
 
-/** The goal may be what was so before, as that of a restart: it proves nothing of a run that was not carried out to its end. */
+/**
+ * Returns true if all steps of the run have completed. The goal alone does not prove that, because it may already have
+ * been true before the run, as with a restart.
+ */
 function isWhole(run: RunRecord): boolean {
   return isUndoing(run)
     ? stepsToUndo(run).length === 0
     : run.steps.every(({ state, step }) => state === "kept" || !step.changes);
 }
 
-/** A step with what its node told of it now; `told` is null where nothing was to be asked. */
+/** A step with the outcome that its node just reported. `told` is null if the node was not queried. */
 interface Recalled {
   readonly asTold: RunStep;
   readonly told: Performed | null;
@@ -83,7 +90,8 @@ async function recalled(
 ): Promise<Recalled> {
   const { node, isRemembered, reachedAs } = step.step;
   if (!isInDoubt(step) || !isRemembered) return { asTold: step, told: null };
-  // Each account has a memory of its own, and another one's would say that it never heard of it.
+  // Command records are stored per account, so over a different SSH route the node would wrongly report that the
+  // command never ran.
   if ((await parts.reachedAs(cluster, node)).way !== reachedAs) return { asTold: step, told: null };
   const told = await parts.performer.recall(`${run.runId}.${index}`, step.step, recallWithinMs);
   const output = told.kind === "answered" ? redact(told.output) : step.output;
@@ -91,10 +99,11 @@ async function recalled(
   return { asTold: { ...step, output, reason }, told };
 }
 
-/** No look shows the goal or the step's effect. */
+/** Resolves a run from the nodes' command records, when no poll shows the goal or the step's effect. */
 function settledByMemory(run: RunRecord, steps: readonly Recalled[], missing: Sentence): Partial<RunRecord> {
   const broken = steps.find(
-    // What is slow to stop is so without a problem too, and is waited for on the way back.
+    // A stop command can succeed while the server is still shutting down. The step counts as failed, and the rollback
+    // waits for the server to stop.
     ({ told, asTold: { step } }) =>
       told?.kind === "answered" && (told.problem !== null || (step.takesBack && step.undo.kind === "by")),
   );
@@ -109,7 +118,10 @@ function settledByMemory(run: RunRecord, steps: readonly Recalled[], missing: Se
     : { ...moved(run, "stopped"), steps: as("skipped"), verdict: sentence("recovery/settled-never-ran") };
 }
 
-/** What shows the effect of a step is its own doing, but where the node proves that it never ran: that is not to be taken back. */
+/**
+ * Marks the in-doubt steps as succeeded, because their effect is visible. A step that its node proves never ran is
+ * marked as skipped instead, so that it is not rolled back.
+ */
 function kept(steps: readonly Recalled[]): RunStep[] {
   return steps.map((step) =>
     isInDoubt(step.asTold) ? { ...step.asTold, state: isUnsentNow(step) ? "skipped" : "kept" } : step.asTold,
@@ -122,7 +134,7 @@ function isUnsentNow({ told }: Recalled): boolean {
 
 interface Judged {
   readonly isGoalSeen: boolean;
-  /** Of the step in doubt. */
+  /** True if the effect of the in-doubt step is visible. */
   readonly isEffectSeen: boolean;
   readonly missing: Sentence;
 }
@@ -134,7 +146,7 @@ function judgedBy(run: RunRecord, steps: readonly Recalled[], look: Look): Judge
     open
       .map(({ asTold: { step }, told }) => {
         if (!isOwnCommand(step)) return look.missing(step.postconditions);
-        // No look shows what a person's own command did: only its node tells.
+        // Polling cannot show what a custom command did, so only the node's report counts.
         return told?.kind === "answered" ? told.problem : sentence("recovery/not-verified");
       })
       .find((reason) => reason !== null) ?? null;

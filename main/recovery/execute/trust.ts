@@ -1,30 +1,41 @@
 import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 
-/** Whether what was read may still be relied on: after the desktop slept or its clock jumped, nothing read before is of now. */
+/**
+ * Tracks whether readings are still valid. A suspend, a process stall or a clock jump invalidates all earlier readings.
+ */
 export interface Trust {
-  /** Why nothing of this cluster may be relied on; null when a full round was read since the last tilt. */
+  /**
+   * Returns the reason that a cluster's readings are stale, or null if it has been fully polled since the last suspend,
+   * stall or clock jump.
+   */
   doubt(clusterId: string): Sentence | null;
-  /** Grows with every tilt: readings begun under another count are of another time. */
+  /**
+   * Returns the number of suspends, stalls and clock jumps so far. A poll is invalid if this number changes while it
+   * runs.
+   */
   count(): number;
-  /** Whether the desktop was away so long since that count that a person should look before anything goes on. */
+  /**
+   * Returns true if, since the given count, there was an interruption so long that an operator should check the cluster
+   * before a run continues.
+   */
   wasAwaySince(count: number): boolean;
 }
 
 export interface TrustKeeper extends Trust {
-  /** To be called every `beatMs`; finds the gaps that nobody tells of. */
+  /** Must be called every `beatMs`. Detects stalls and clock jumps that the operating system does not report. */
   beat(): void;
-  /** The desktop says that it goes to sleep or came back. */
+  /** Called when the operating system reports a suspend. `resumed` is called when it wakes up. */
   suspended(): void;
   resumed(): void;
-  /** A full round of readings of a cluster, begun then by the monotonic clock, is there. */
+  /** Records that a full poll of a cluster has completed, with its start time on the monotonic clock. */
   roundRead(clusterId: string, begunAtMonotonicMs: number): void;
 }
 
 export const beatMs = 500;
-/** A later beat means that this process was stopped, starved or asleep. */
+/** A heartbeat that is late by more than this means that the process was paused, starved of CPU or suspended. */
 const gapAllowedMs = 2_000;
-/** How far the wall clock may move against the monotonic one between two beats. */
+/** The maximum drift between the wall clock and the monotonic clock from one heartbeat to the next. */
 const jumpAllowedMs = 1_000;
 const awayMs = 30_000;
 
@@ -55,7 +66,8 @@ export function createTrust(parts: {
     const gapMs = clock.monotonicMs() - monotonic;
     wall += wallMs;
     monotonic += gapMs;
-    // Whether the monotonic clock runs on during sleep differs by system; the wall clock always does.
+    // Compare both clocks, because the wall clock always advances during sleep but the monotonic clock does so only on
+    // some systems.
     const isJump = Math.abs(wallMs - gapMs) > jumpAllowedMs;
     const lostMs = Math.max(gapMs, isJump ? Math.abs(wallMs - gapMs) : 0);
     if (isJump) tilt(sentence("recovery/tilt.clock-jumped", { byMs: wallMs - gapMs }), lostMs > awayMs);
@@ -77,7 +89,7 @@ export function createTrust(parts: {
     },
     roundRead: (clusterId, begunAt) => void readAt.set(clusterId, begunAt),
     doubt: (clusterId) => {
-      // A beat that is late is found here, before anyone relies on what was read before it.
+      // Run a heartbeat first, so that a stall is detected before the caller relies on earlier readings.
       beat();
       const last = tilts.at(-1);
       if (last === undefined) return null;

@@ -4,7 +4,10 @@ import { judged } from "./judged-look";
 import { end, type ExecutionParts, type LiveRun, type Work } from "./live-run";
 import { wasSent } from "../journal/run-state";
 
-/** Success is what two looks in a row agree on, and every look between them where it is watched for longer. */
+/**
+ * Verifies a run's goal. It must be met in two consecutive polls, and in every poll during the watch period if the plan
+ * has one.
+ */
 export async function verify(parts: ExecutionParts, live: LiveRun, work: Work): Promise<void> {
   const until = parts.clock.monotonicMs() + work.verifyWithinMs + work.watchMs;
   let held = 0;

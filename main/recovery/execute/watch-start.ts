@@ -4,7 +4,7 @@ import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { Effect } from "../../engine/engine";
 import type { ExecutionParts } from "./live-run";
 
-/** Each check starts processes on the host. */
+/** Limits the check rate, because each check starts processes on the host. */
 const checkEveryMs = 1_500;
 const maxSummaryLength = 600;
 

@@ -5,9 +5,10 @@ import { beginning, chainStart, readChain, type Chain, type ChainPlace } from ".
 import { currentFormat, readFormat } from "../../files/format-version";
 
 /**
- * A journal is one chain of lines over several files: `journal.log`, which is written, and what was closed before it, the oldest first.
+ * Lists the closed segments of a journal, oldest first. A journal is one hash chain that spans its closed segments and
+ * the active file, `journal.log`:
  * ```
- * journal-0001.log  journal-0002.log  journal.log
+ * journal-0001.log journal-0002.log journal.log
  * ```
  */
 export function closedParts(path: string): readonly string[] {
@@ -25,7 +26,7 @@ export function closedParts(path: string): readonly string[] {
     .map((file) => join(directory, file));
 }
 
-/** The name that `journal.log` gets when it is closed. */
+/** Returns the path that `journal.log` is renamed to when it is rotated. */
 export function nextPart(path: string): string {
   const end = extname(path);
   const last = closedParts(path).at(-1);
@@ -33,19 +34,25 @@ export function nextPart(path: string): string {
   return join(dirname(path), `${basename(path, end)}-${String(number + 1).padStart(4, "0")}${end}`);
 }
 
-/** The last word on each run of one file, with where the file ends. */
+/** The latest record of each run in one journal file, with the position where the file ends. */
 export interface Part extends Chain {
   readonly runs: ReadonlyMap<string, RunRecord>;
-  /** The same runs as they were written, with the keys that this version does not know. */
+  /** The same runs in raw form, including keys that this version does not know. */
   readonly stored: ReadonlyMap<string, unknown>;
   /** Reading stopped at `damagedLine`, but that line is intact: a newer version wrote it. */
   readonly isNewer: boolean;
 }
 
-/** Of a file that grew beyond its size in an earlier version only the end is looked at for runs; all of it is checked. */
+/**
+ * Earlier versions let the journal grow without limit. Runs are parsed only from this many bytes at the end of a file,
+ * but the whole hash chain is verified.
+ */
 const mostRecentBytes = 2 ** 25;
 
-/** Reads one file from a place on; none that is there holds nothing. Throws where it cannot be read. */
+/**
+ * Reads one journal file from the given position. A missing file is treated as empty. Throws if the file cannot be
+ * read.
+ */
 export function readPart(path: string, from: ChainPlace = beginning): Part {
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   const runs = new Map<string, RunRecord>();
@@ -86,19 +93,22 @@ export function readPart(path: string, from: ChainPlace = beginning): Part {
   return { ...chain, damagedLine, runs, stored, isNewer };
 }
 
-/** What earlier versions called the conditions of a step. */
+/** Maps the keys that earlier versions used for a step's conditions to the current keys. */
 const formerNames: Readonly<Partial<Record<string, string>>> = {
   stillSafe: "preconditions",
   achieved: "postconditions",
 };
 
-/** Gives a step from an earlier version's line the names of today; the line itself, and its digest, stay as they were written. */
+/** A JSON reviver that renames the legacy keys of a step. The journal line and its digest are not modified. */
 function named(_key: string, value: unknown): unknown {
   if (typeof value !== "object" || value === null || !("stillSafe" in value)) return value;
   return Object.fromEntries(Object.entries(value).map(([name, own]) => [formerNames[name] ?? name, own]));
 }
 
-/** A line with a right digest over what is no run was written by somebody else. */
+/**
+ * Parses a journal line. `run` is null if the line holds no run, which means that another program wrote it, even if its
+ * digest is valid.
+ */
 function parseLine(body: Buffer): { readonly run: { readonly runId: string } | null; readonly format: number } {
   try {
     const line = JSON.parse(body.toString("utf8"), body.includes('"stillSafe"') ? named : undefined) as {
@@ -116,16 +126,19 @@ export type Verified =
   | {
       readonly kind: "whole";
       readonly lineCount: number;
-      /** The digest of the last line, which stands for the whole journal. */
+      /** The digest of the last line, which covers the whole journal. */
       readonly head: string;
-      /** Whether the digest that was asked for is one of its lines'. */
+      /** True if the digest that the caller supplied matches a line of the journal. */
       readonly holdsKept: boolean;
     }
   | { readonly kind: "damaged"; readonly path: string; readonly line: number }
-  /** A file does not go on where the one before it ends: one between them, or before the first, is gone. */
+  /** This file does not continue the hash chain of the previous file, so an earlier segment is missing. */
   | { readonly kind: "gap"; readonly path: string };
 
-/** Checks a journal with all its closed parts, in bounded memory however long it is. Throws where a file cannot be read. */
+/**
+ * Verifies the hash chain of a journal and all its closed segments, using bounded memory. Throws if a file cannot be
+ * read.
+ */
 export function verifyJournal(path: string, kept: string | null): Verified {
   let [head, lineCount, holdsKept] = [chainStart, 0, kept === chainStart];
   for (const part of [...closedParts(path), path]) {

@@ -21,33 +21,39 @@ import { closedParts, nextPart, readPart, type Part } from "./journal-parts";
 import { RecoveryError } from "../recovery-error";
 import { isUnsettled } from "./run-state";
 
-/** Says what became of runs, on disk before anything is sent; each line is chained to the one before it. */
+/** An append-only, hash-chained log of recovery runs. Each change is written to disk before any command is sent. */
 export interface Journal {
-  /** Returns when the line is on the disk; throws RecoveryError `journal`, and then nothing may be sent. */
+  /**
+   * Returns once the record is on disk. Throws a RecoveryError of kind `journal` on failure, after which no command may
+   * be sent.
+   */
   write(run: RunRecord): void;
-  /** The last word on each run that is not long past, oldest run first; every one that is owed an answer is among them. */
+  /** Returns the latest record of each recent run, oldest first. Unresolved runs are always included. */
   runs(): readonly RunRecord[];
-  /** The digest of the last line, which stands for the whole journal. */
+  /** Returns the digest of the last line, which covers the whole journal. */
   head(): string;
-  /** Why `runs` and `head` do not tell all that was written; null when they do. */
+  /** Returns the reason that `runs` and `head` are incomplete, or null if the whole journal could be read. */
   problem(): Sentence | null;
   close(): void;
 }
 
-/** A file is closed when it is larger. A switchover of three servers writes some 360 KB. */
+/** The journal file is rotated when it exceeds this size. A switchover of three servers writes about 360 KB. */
 const standardPartBytes = 2 ** 24;
 
 /**
- * Opens or begins a journal to write it; throws RecoveryError `journal`. A last line cut short by a crash was never acknowledged and is cut
- * off; damage anywhere else is refused, because what follows it can no longer be trusted.
+ * Opens or creates a journal for writing. A last line torn by a crash was never acknowledged, so it is truncated.
+ * Corruption anywhere else throws a RecoveryError of kind `journal`, because the lines after it cannot be trusted.
  */
 export function openJournal(path: string, clock: Clock, partBytes = standardPartBytes): Journal {
   const before = recentBefore(path);
   const { stored, ...first } = opened(path, before.head);
   let { handle, length, head, runs: latest } = first;
-  /** Runs as they were found, so that a later line of the same run keeps the keys that this version does not know. */
+  /**
+   * The runs as read from disk, so that a later record of the same run preserves the keys that this version does not
+   * know.
+   */
   const found = { known: new Map([...before.runs, ...latest]), stored: new Map([...before.stored, ...stored]) };
-  /** What stands in the file before this one. */
+  /** The runs in the previous segment. */
   let earlier: ReadonlyMap<string, RunRecord> = before.runs;
   let broken = false;
   let isClosed = false;
@@ -60,7 +66,10 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
       run: restoreUnknownKeys(found.stored.get(run.runId), found.known.get(run.runId), run),
     });
 
-  /** Runs that are owed an answer are taken along. Whatever goes wrong, the old file is written on, and closed another time. */
+  /**
+   * Rotates the journal, copying unresolved runs into the new file. If anything fails, writing continues in the old
+   * file and rotation is retried later.
+   */
   function beginPart(): void {
     const next = `${path}.next`;
     const taken = [...new Map([...earlier, ...latest]).values()].filter(isUnsettled);
@@ -75,7 +84,7 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
         [newHead, newLength] = [digest, newLength + line.length];
       }
       fsyncSync(newHandle);
-      // After a rename that was not followed by the second the file has its closed name already.
+      // The file is already renamed if an earlier rotation failed between its two renames.
       if (existsSync(path)) renameSync(path, nextPart(path));
       renameSync(next, path);
       syncDirectory(dirname(path));
@@ -93,7 +102,7 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
   if (length > partBytes) beginPart();
   return {
     write: (run) => {
-      // A look may outlast the app's end, and by then the handle may be another file's.
+      // A poll can finish after shutdown, and by then the file descriptor may have been reused for another file.
       if (isClosed) throw unwritable(path, new Error("it is closed"));
       const { digest, line } = lineOf(head, run);
       try {
@@ -121,14 +130,14 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
 }
 
 interface Before extends Pick<Part, "runs" | "stored"> {
-  /** What the first line of the written file follows; null where that cannot be told. */
+  /** The digest that the first line of the active file must chain to, or null if it is unknown. */
   readonly head: string | null;
   readonly problem: Sentence | null;
 }
 
 const nothingBefore: Before = { runs: new Map(), stored: new Map(), head: chainStart, problem: null };
 
-/** The file that was closed last. One that is damaged hides runs that are past, and bars nothing. */
+/** Reads the most recently closed segment. Corruption there hides old runs but does not block recoveries. */
 function recentBefore(path: string): Before {
   const last = closedParts(path).at(-1);
   if (last === undefined) return nothingBefore;
@@ -178,7 +187,7 @@ function opened(path: string, follows: string | null): Opened {
   }
 }
 
-/** Why a file that is written cannot be trusted; null where it can. */
+/** Returns the reason that the active journal file cannot be trusted, or null if it is intact. */
 function problemOf(path: string, part: Part, follows: string | null): Sentence | null {
   if (part.damagedLine !== null)
     return sentence(part.isNewer ? "store/journal-newer" : "recovery/journal-damaged", {
@@ -199,8 +208,8 @@ function unwritable(path: string, error: unknown): RecoveryError {
 }
 
 /**
- * A journal that is only read: beside its writer, such as the command line beside an open app, where a second writer would fork the chain,
- * or one that cannot be written. It tells what stands before the first damage.
+ * Opens a journal read-only and returns the runs before the first corrupt line. Used if the journal is not writable, or
+ * if another process is writing it, because a second writer would fork the hash chain.
  */
 export function readJournal(path: string): Journal {
   let seen = "";
@@ -208,7 +217,7 @@ export function readJournal(path: string): Journal {
   let part: Part | null = null;
   let runs = new Map<string, RunRecord>();
   let problem: Sentence | null = null;
-  // Its writer goes on writing; a line it has only half written is not there yet.
+  // Reads the lines that the writer has appended since the last call. A partly written line is ignored.
   const look = (): void => {
     try {
       const stat = statSync(path, { throwIfNoEntry: false });
@@ -249,12 +258,12 @@ export function readJournal(path: string): Journal {
   };
 }
 
-/** A full disk may take a part of a line; the rest of the journal must stay readable. */
+/** Removes a partial line, such as one left by a full disk, so that the rest of the journal stays readable. */
 function cutBack(handle: number, length: number): void {
   try {
     ftruncateSync(handle, length);
   } catch (error) {
-    // The torn line is the last one, and the next opening cuts it off.
+    // The torn line is the last one, so it is truncated the next time the journal is opened.
     if (!(error instanceof Error)) throw error;
   }
 }

@@ -6,12 +6,14 @@ import { openJournal, readJournal, type Journal } from "./journal";
 import { RecoveryError } from "../recovery-error";
 import { takeLock, type Lock } from "../../store/lock";
 
-/** The journal as this process has it. One that cannot be had bars recoveries and nothing else: clusters are read all the same. */
+/**
+ * This process's handle on the journal. If the journal is unavailable, recoveries are blocked but monitoring continues.
+ */
 export interface CoreJournal {
   readonly journal: Journal;
-  /** Why this process may not recover; null where it may. */
+  /** The reason that this process cannot run recoveries, or null if it can. */
   readonly barred: Sentence | null;
-  /** It has the lock: no other process can be carrying out a run. */
+  /** True if this process holds the journal lock, so no other process can be executing a run. */
   readonly isAlone: boolean;
   close(): void;
 }
@@ -45,7 +47,10 @@ function writtenOr(path: string, clock: Clock): { readonly journal: Journal; rea
 
 type JournalLock = Lock | { readonly kind: "failed"; readonly problem: string };
 
-/** A disk that holds no lock holds no journal either. */
+/**
+ * Tries to take the journal lock. An I/O error is returned as `failed`, because the journal could not be written to
+ * that disk either.
+ */
 function lockOf(path: string): JournalLock {
   try {
     return takeLock(path, randomUUID());
@@ -54,7 +59,7 @@ function lockOf(path: string): JournalLock {
   }
 }
 
-/** Why a process that does not have the journal to itself may not recover. */
+/** Returns the reason that recoveries are blocked if this process does not hold the journal lock, otherwise null. */
 function barredBy(lock: JournalLock | null, path: string): Sentence | null {
   if (lock === null) return sentence("recovery/only-reads");
   switch (lock.kind) {

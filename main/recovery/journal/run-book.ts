@@ -11,25 +11,30 @@ export interface RunBookParts {
   readonly clock: Clock;
   readonly journal: Journal;
   readonly announce: (run: RunRecord) => void;
-  /** Why this process may not recover, such as a journal that another one writes; null where it may. */
+  /**
+   * The reason that this process cannot run recoveries, such as another process writing the journal. Null if it can.
+   */
   readonly barred: Sentence | null;
-  /** No other process can be carrying out a run: what is open in the journal was left by one that is gone. */
+  /**
+   * True if no other process can be executing a run, so any open run in the journal was left by a process that has
+   * exited.
+   */
   readonly isAlone: boolean;
 }
 
-/** The runs of the journal as this process tells them. */
+/** Provides access to the runs in the journal. */
 export interface RunBook {
-  /** Those that a process which is gone left open. */
+  /** The runs that a previous process left open when it exited. */
   readonly left: readonly RunRecord[];
   readonly barred: Sentence | null;
   readonly allRuns: () => readonly RunRecord[];
   readonly rawRunsOf: (clusterId: string) => readonly RunRecord[];
-  /** With what speaks against its undo now, and what is left to do by hand. */
+  /** Adds the derived fields to a run: the current undo blocker and the manual rollback commands. */
   readonly presented: (run: RunRecord) => RunRecord;
   readonly runsOf: (clusterId: string) => readonly RunRecord[];
-  /** On disk first, then announced. */
+  /** Writes a run to the journal, then emits it. */
   readonly write: (run: RunRecord) => RunRecord;
-  /** Throws RecoveryError where there is none. */
+  /** Returns the run with this ID. Throws RecoveryError if it does not exist. */
   readonly runNamed: (runId: string) => RunRecord;
   readonly openRun: (clusterId: string) => RunRecord | null;
 }
@@ -38,7 +43,10 @@ export function openRunBook(parts: RunBookParts): RunBook {
   const { journal } = parts;
   const left = parts.isAlone ? interrupted(journal.runs(), parts.clock.nowMs()) : [];
   const barred = parts.barred ?? problemOf(() => left.forEach((run) => journal.write(run)));
-  /** Where the journal cannot be written, what became of the runs that were left open is told all the same. */
+  /**
+   * If the journal is not writable, the updated state of the interrupted runs is held in memory so that it can still be
+   * shown.
+   */
   const unwritten = new Map(barred === null ? [] : left.map((run) => [run.runId, run]));
 
   const allRuns = (): readonly RunRecord[] => journal.runs().map((run) => unwritten.get(run.runId) ?? run);
@@ -69,7 +77,7 @@ export function openRunBook(parts: RunBookParts): RunBook {
   return { left, barred, allRuns, rawRunsOf, presented, runsOf, write, runNamed, openRun };
 }
 
-/** Why the journal could not be written; null when it was. */
+/** Calls `write` and returns the reason that the journal write failed, or null on success. */
 function problemOf(write: () => void): Sentence | null {
   try {
     write();

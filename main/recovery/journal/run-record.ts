@@ -8,7 +8,7 @@ import { waiting } from "./run-state";
 
 export interface Signer {
   readonly clock: Clock;
-  /** The desktop account that acts. */
+  /** The local account name of the operator. */
   readonly operator: string;
 }
 
@@ -38,7 +38,7 @@ export function recordOf(
     risk: plan.risk,
     state: "approved",
     fingerprint: plan.fingerprint,
-    // Who acted, and on whose word.
+    // An automatic run is attributed to Evenkeel, acting on behalf of the operator.
     operator: by.isAutomatic === true ? `Evenkeel (${parts.operator})` : parts.operator,
     ...by,
     approvedAt: parts.clock.nowMs(),

@@ -1,6 +1,9 @@
 import type { RunRecord, RunState, RunStep } from "../../../contract/model/recovery";
 
-/** Every move a run may make. Nothing leaves `in-doubt` but by evidence, and nothing that ended is carried out again. */
+/**
+ * The allowed state transitions of a run. A run leaves `in-doubt` only on evidence, and a finished run is never
+ * executed again.
+ */
 const moves: Readonly<Record<RunState, readonly RunState[]>> = {
   planned: ["approved", "refused"],
   approved: ["running", "refused"],
@@ -19,19 +22,19 @@ export function canMove(from: RunState, to: RunState): boolean {
   return moves[from].includes(to);
 }
 
-/** A run that is still owed an answer: nothing else may change its cluster. */
+/** Returns true if a run in this state has no final outcome yet. No other run may change its cluster meanwhile. */
 export function isOpen(state: RunState): boolean {
   return (
     state === "approved" || state === "running" || state === "verifying" || state === "undoing" || state === "in-doubt"
   );
 }
 
-/** A run in doubt that a person has looked at stays in doubt, and no longer stands in the way. */
+/** Returns true if a run blocks new runs. An acknowledged in-doubt run stays in doubt but no longer blocks them. */
 export function isUnsettled(run: RunRecord): boolean {
   return isOpen(run.state) && !(run.state === "in-doubt" && run.acknowledgement !== null);
 }
 
-/** A step that nothing was done of yet. */
+/** The initial state of a step that has not started. */
 export const waiting: Omit<RunStep, "step" | "undoes"> = {
   state: "waiting",
   wasSo: false,
@@ -41,7 +44,7 @@ export const waiting: Omit<RunStep, "step" | "undoes"> = {
   reason: null,
 };
 
-/** Whether the node may have received it. */
+/** Returns true if the node may have received the step's command. */
 export function wasSent({ state }: RunStep): boolean {
   return state === "sent" || state === "kept" || state === "broken" || state === "unknown";
 }
@@ -50,7 +53,10 @@ export function isUndoing(run: RunRecord): boolean {
   return run.steps.some(({ undoes }) => undoes !== null);
 }
 
-/** What a run comes to that is carried on by nobody: nothing is guessed of a step that was sent and not judged. */
+/**
+ * Returns the final state of a run that is no longer being executed. A step that was sent but not verified leaves the
+ * run in doubt.
+ */
 export function abandonedState(run: RunRecord): RunState {
   if (run.steps.some(({ state }) => state === "sent" || state === "unknown")) return "in-doubt";
   if (run.state === "verifying") return "in-doubt";
@@ -59,7 +65,7 @@ export function abandonedState(run: RunRecord): RunState {
   return run.steps.some(wasSent) ? "stopped" : "refused";
 }
 
-/** Steps that nobody will send any more say so. */
+/** Marks all steps that were not sent as skipped. */
 export function unsentSkipped(steps: readonly RunStep[]): RunStep[] {
   return steps.map((step) =>
     step.state === "waiting" || step.state === "checking" ? { ...step, state: "skipped" as const } : step,
@@ -70,7 +76,7 @@ export function isAtWork({ state }: RunStep): boolean {
   return state === "sent" || state === "unknown";
 }
 
-/** Hosts where something of a run may still go on. */
+/** Lists the hosts on which a command of the run may still be running. */
 export function stillAtWork(steps: readonly RunStep[]): readonly string[] {
   return steps.filter(isAtWork).map(({ step }) => step.node);
 }

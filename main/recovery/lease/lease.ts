@@ -3,7 +3,7 @@ import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 import type { Lease, LeaseHolder, Leases } from "../ports";
 
-/** What a host says when it is asked for its lease. */
+/** A host's response to a lease request. */
 export type LeaseAnswer =
   | { readonly kind: "held" | "ended" }
   | {
@@ -11,36 +11,45 @@ export type LeaseAnswer =
       readonly id: string;
       readonly ageMs: number;
       readonly holder: LeaseHolder;
-      /** A process of the run that was killed and does not end; `ageMs` since it was started. */
+      /** A process of the run that was killed but has not exited. `ageMs` is the time since it started. */
       readonly stuck: { readonly pid: number; readonly name: string; readonly ageMs: number } | null;
     }
-  /** It cannot keep one. */
+  /** The host cannot store a lease. */
   | { readonly kind: "unable"; readonly reason: Sentence }
-  /** Nobody knows what it did. */
+  /** No response was received, so the host may or may not have processed the request. */
   | { readonly kind: "unseen"; readonly reason: Sentence };
 
 export interface LeaseParts {
   readonly clock: Clock;
-  /** Settles within seconds, whatever the host does. */
+  /** Sends a lease request to a host. Always resolves within seconds, even if the host is unresponsive. */
   readonly ask: (node: string, act: "take" | "keep" | "end", id: string, holder: LeaseHolder) => Promise<LeaseAnswer>;
-  /** Since when it is out of reach without a break, by the desktop's wall clock; null where it is not known to be. */
+  /**
+   * Returns the local wall-clock time since which a host has been continuously unreachable, or null if it is not known
+   * to be unreachable.
+   */
   readonly awaySince: (node: string) => number | null;
   readonly newId: () => string;
   readonly pause: (ms: number) => Promise<void>;
-  /** Calls again and again until the function it gives is called. */
+  /** Calls `work` at a fixed interval until the returned function is called. */
   readonly every: (ms: number, work: () => void) => () => void;
 }
 
-/** A desktop that died keeps the others out for so long, by the time of each host. */
+/**
+ * A lease expires this long after its last renewal, by each host's own clock. A crashed Evenkeel instance blocks the
+ * others for at most this time.
+ */
 export const leaseLivesMs = 60_000;
-/** Three tries before it ends. */
+/** This interval allows three renewal attempts before the lease expires. */
 const renewEveryMs = 15_000;
-/** Two that come at once see each other within this time; who holds it longer is at work. */
+/**
+ * Two instances that race for a lease detect each other within this time. An older lease belongs to a run that is in
+ * progress.
+ */
 const justTakenMs = 3_000;
 const raceAgainMs = 200;
-/** A run that has just ended gives its hosts back within this time. */
+/** A run that has just ended releases its leases within this time. */
 const endingMs = 1_500;
-/** How long one host may keep the others waiting, once enough have answered. */
+/** How long to wait for a slow host once enough hosts have responded. */
 const graceMs = 1_000;
 
 interface Held {
@@ -49,8 +58,9 @@ interface Held {
 }
 
 /**
- * A run's lease of its cluster: every host that can be reached keeps it, so that two desktops meet wherever they see one host in common. Of
- * two that come at once the one with the lower id stays, and the other gives back what it had.
+ * Manages the lease that gives a run exclusive access to its cluster. The lease is stored on every reachable host, so
+ * two Evenkeel instances conflict if they can reach any host in common. If two race, the lower lease ID wins and the
+ * other releases what it acquired.
  */
 export function createLeases(parts: LeaseParts): Leases {
   return {
@@ -65,7 +75,7 @@ export function createLeases(parts: LeaseParts): Leases {
       const taking = { ...beginTaking(parts, cluster, needed, holder), id };
       const until = parts.clock.monotonicMs() + leaseLivesMs;
       for (;;) {
-        // A host that is not connected yet may be in time; one that says that it is over never gives it again.
+        // Retry hosts that are not connected yet. A host that reports the lease as expired never grants it again.
         const asked = taking.nodes.filter((node) => !taking.held.has(node));
         await Promise.all(asked.map((node) => ask(parts, taking, node, "keep")));
         const isOver = [...taking.answers].some(
@@ -79,7 +89,7 @@ export function createLeases(parts: LeaseParts): Leases {
       return null;
     },
     rival: async ({ nodes }, holder, isOver) => {
-      // Who renews what nobody holds is told who does, and takes nothing.
+      // Renewing an unused lease ID acquires nothing, but the response identifies the current holder.
       const id = parts.newId();
       const asked = nodes.map(({ node }) => node).filter((node) => parts.awaySince(node) === null);
       const until = parts.clock.monotonicMs() + endingMs;
@@ -101,12 +111,15 @@ interface Taking {
   readonly holder: LeaseHolder;
   readonly nodes: readonly string[];
   readonly needed: ReadonlySet<string>;
-  /** When each host was asked that said last that it is held: then it lives at least so long from there. */
+  /**
+   * For each host that holds the lease, the time its last successful request was sent. The lease lasts at least its
+   * full lifetime from then.
+   */
   readonly held: Map<string, Held>;
-  /** Every host that ever gave it. */
+  /** Every host that has granted the lease at any time. */
   readonly granted: Set<string>;
   readonly answers: Map<string, LeaseAnswer>;
-  /** Once given back, no late answer counts. */
+  /** Set when the lease is released, so that late responses are ignored. */
   isOver: boolean;
 }
 
@@ -131,11 +144,11 @@ async function ask(parts: LeaseParts, taking: Taking, node: string, act: "take" 
   if (answer.kind === "held") {
     taking.held.set(node, asked);
     taking.granted.add(node);
-    // What cannot be seen now may still be held there; everything else says that it is not.
+    // A host that did not respond may still hold the lease. Any other response means that it does not.
   } else if (answer.kind !== "unseen") taking.held.delete(node);
 }
 
-/** Null when the cluster is this run's own, else why not. */
+/** Acquires the lease on the cluster's hosts. Returns null on success, or the reason for failure. */
 async function takeAll(
   parts: LeaseParts,
   taking: Taking,
@@ -165,7 +178,7 @@ async function takeAll(
 
 type Rival = LeaseAnswer & { readonly kind: "other" };
 
-/** The one that has it longest is who is at work. */
+/** Finds the oldest competing lease, which belongs to the run that is actually in progress. */
 function rivalOf(
   { answers }: Pick<Taking, "answers">,
   counts: (node: string, rival: Rival) => boolean = () => true,
@@ -180,7 +193,10 @@ function isEnough({ nodes, needed, held }: Taking): boolean {
   return [...needed].every((node) => held.has(node)) && held.size * 2 > nodes.length;
 }
 
-/** Nobody else has it: is it kept where something will be sent, and by most of the hosts that answered? */
+/**
+ * Checks that the lease is held on every host that will receive a command, and on a majority of the hosts that
+ * responded. Returns the reason if not.
+ */
 function shortfall({ answers, needed, held }: Taking, asked: readonly string[]): Sentence | null {
   const reasons = asked.flatMap((node) => {
     const answer = answers.get(node);
@@ -205,7 +221,8 @@ function heldBy({ clock }: LeaseParts, node: string, { holder, ageMs, stuck }: R
 
 function keepUp(parts: LeaseParts, taking: Taking): Lease {
   const renew = (): void => {
-    // A host that comes back is taken along; one that said that the lease has ended there is not taken anew: somebody may have been at work.
+    // Acquire the lease on a host that has become reachable. Do not reacquire it on a host where it expired, because
+    // another instance may have made changes there.
     for (const node of taking.nodes)
       if (taking.held.has(node)) void ask(parts, taking, node, "keep");
       else if (!taking.granted.has(node)) void ask(parts, taking, node, "take");
@@ -220,7 +237,8 @@ function keepUp(parts: LeaseParts, taking: Taking): Lease {
         (node) => !taking.granted.has(node) && !isWithout(parts, taking, node, lookBegunAt),
       );
       await Promise.all(strange.map((node) => ask(parts, taking, node, "take")));
-      // One that has just come to a host that this run never had is about to learn of the others and to leave.
+      // Ignore a very recent lease on a host that this run never held. Its owner is about to see this run's leases and
+      // back off.
       const [node, other] = rivalOf(taking, (at, { ageMs }) => taking.granted.has(at) || ageMs >= justTakenMs) ?? [];
       if (node !== undefined && other !== undefined) return heldBy(parts, node, other);
       const alive = [...taking.held.values()].filter((asked) => isAlive(parts.clock, asked)).length;
@@ -240,7 +258,10 @@ function keepUp(parts: LeaseParts, taking: Taking): Lease {
   };
 }
 
-/** Nothing was read of it since, or it keeps no lease for anybody. */
+/**
+ * Returns true if no lease is needed on a host, because it has been unreachable since `since` or cannot store leases at
+ * all.
+ */
 function isWithout({ awaySince }: LeaseParts, { answers }: Taking, node: string, since: number): boolean {
   return (awaySince(node) ?? Infinity) <= since || answers.get(node)?.kind === "unable";
 }
@@ -252,7 +273,10 @@ function reachOf({ nodes, granted }: Taking): Sentence {
   return sentence(granted.size * 2 > nodes.length ? "recovery/lease-most" : "recovery/lease-few", facts);
 }
 
-/** The monotonic clock may stand while the desktop sleeps, and the wall clock may be set: by neither may it have ended. */
+/**
+ * Returns true if the lease has not expired by either clock. Both are checked because the monotonic clock may pause
+ * during sleep and the wall clock may be changed.
+ */
 export function isAlive(clock: Clock, asked: Held): boolean {
   const ageMs = Math.max(clock.monotonicMs() - asked.monotonicMs, Math.abs(clock.nowMs() - asked.wallMs));
   return ageMs < leaseLivesMs;
@@ -260,7 +284,7 @@ export function isAlive(clock: Clock, asked: Held): boolean {
 
 async function giveBack(parts: LeaseParts, taking: Taking, stillAtWork: readonly string[]): Promise<void> {
   taking.isOver = true;
-  // Also where no answer was seen: it may have been taken there all the same.
+  // Also release on hosts that did not respond, because they may have granted the lease anyway.
   const nodes = taking.nodes.filter(
     (node) => !stillAtWork.includes(node) && (taking.held.has(node) || taking.answers.get(node)?.kind === "unseen"),
   );

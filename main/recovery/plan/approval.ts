@@ -4,7 +4,10 @@ import { differenceOf, type Draft, type Drafted } from "./planning";
 import type { Performer } from "../ports";
 import { RecoveryError } from "../recovery-error";
 
-/** What the person, or who stands in for one, read and typed. */
+/**
+ * The fingerprint of the plan that was reviewed and the confirmation text, supplied by the user or by automatic
+ * recovery.
+ */
 export interface Confirmed {
   readonly fingerprint: string;
   readonly typed: string;
@@ -12,7 +15,7 @@ export interface Confirmed {
 
 export interface Kept {
   readonly draft: Draft;
-  /** Plans again from fresh readings, which must still show what the plan that was read rests on. */
+  /** Plans again from fresh readings. The assumptions of the reviewed plan must still be true. */
   readonly again: (restsOn: readonly Condition[]) => Promise<Drafted>;
 }
 
@@ -25,7 +28,10 @@ export function refuseUnconfirmed({ plan }: Draft, { fingerprint, typed }: Confi
   if (plan.confirmation.kind === "type" && typed !== plan.confirmation.text) refuse("recovery/not-confirmed");
 }
 
-/** A node that cannot record a command refuses it: known before the first step, or the cluster would be left between two. */
+/**
+ * Throws if a node cannot record commands, because that node would refuse to run them. This is checked before the first
+ * step, so that the run does not stop halfway.
+ */
 export async function refuseUnrecorded(performer: Performer, { plan }: Draft): Promise<void> {
   const remembered = new Map(plan.steps.filter(({ isRemembered }) => isRemembered).map((step) => [step.node, step]));
   const reasons = await Promise.all([...remembered.values()].map((step) => performer.whyNoRecord(step)));
@@ -33,7 +39,10 @@ export async function refuseUnrecorded(performer: Performer, { plan }: Draft): P
   if (reason !== undefined) throw new RecoveryError("refused", reason);
 }
 
-/** The same plan from fresh readings, or what has changed since it was read. */
+/**
+ * Rebuilds the plan from fresh readings. Throws RecoveryError, describing the difference, if it no longer matches the
+ * reviewed plan.
+ */
 export async function freshDraft(kept: Kept): Promise<Draft> {
   const { plan } = kept.draft;
   const fresh = await kept.again(plan.assumptions);

@@ -3,18 +3,18 @@ import type { PlanStep } from "../../../contract/model/recovery";
 import { sentence, type Sentence } from "../../../contract/i18n/message";
 import type { Step } from "../../engine/engine";
 
-/** An upgrade may fetch and unpack for long. */
+/** A package upgrade can take a long time to download and unpack. */
 const commandMs = 3_600_000;
-/** A large machine tests its memory for many minutes. */
+/** A large machine can spend many minutes on its memory test. */
 const rebootMs = 1_800_000;
-/** As the last line, or after `&&` or `;` at the end of it. */
+/** Matches a reboot command that is the last line, or that ends the last line after `&&` or `;`. */
 const rebootAtEnd = /(?:^|\n|&&|;)[ \t]*(?:sudo )?(?:\/usr)?(?:\/s?bin\/)?(?:reboot|systemctl reboot|shutdown -r now)$/;
 const rebootAnywhere = /(?<![\w-])(?:reboot|poweroff|shutdown +(?:-\w+|now)|init 6)(?![\w.-])/;
 
 /**
- * Pure. A person's own command, such as an upgrade, in every place where a server is stopped and started again: so it goes from host to host under
- * the same conditions as the restart. Where it fails the server is started again and the others are left as they are. Empty where a plan has no
- * such place.
+ * Inserts the user's custom command, such as a package upgrade, between each stop and start of a server. The command
+ * thus runs on one host at a time, with the same checks as the restart. If it fails, the server is started again and
+ * the remaining servers are not touched. Returns an empty list if the plan restarts no server.
  */
 export function withCommand(steps: readonly Step[], command: string): readonly Step[] {
   if (!takesCommand(steps)) return [];
@@ -28,27 +28,35 @@ export function withCommand(steps: readonly Step[], command: string): readonly S
   });
 }
 
-/** Whether a command has a place between any two. */
+/** Returns true if the steps include a stop and start between which a custom command can run. */
 export function takesCommand(steps: readonly Step[]): boolean {
   return steps.some((step, at) => isBetween(step, steps[at + 1]));
 }
 
-/** What is stopped is started again next, by the very command that takes the stop back. */
+/**
+ * Returns true if a step stops a server and the next step starts it with the same command that would roll back the
+ * stop.
+ */
 function isBetween({ takesBack, undo, node }: Step, next: Step | undefined): boolean {
   return takesBack === true && undo.kind === "by" && next?.node === node && isDeepStrictEqual(undo.effect, next.effect);
 }
 
-/** Packages start their server themselves once it was upgraded: it need not be down any more. */
+/**
+ * Removes the start step's precondition that the server is down, because a package upgrade may already have started it.
+ */
 function startedAnyway(start: Step, stop: Step): Step {
   const isDown = (one: Sentence): boolean => stop.postconditions.some((other) => isDeepStrictEqual(one, other));
   return { ...start, preconditions: start.preconditions.filter((one) => !isDown(one)) };
 }
 
-/** A reboot at its end is a step of its own, since no command outlives it. */
+/**
+ * Builds the steps for a custom command. A trailing reboot becomes a separate step, because no command survives a
+ * reboot.
+ */
 function ownSteps(stop: Step, command: string): readonly Step[] {
   const found = rebootAtEnd.exec(command);
   const before = command.slice(0, found?.index).trim();
-  // What stands behind a comment's sign was not meant to run.
+  // A reboot after `#` is commented out and must not run.
   if (found === null || /#[^\n]*$/.test(command)) return [commandOn(stop, command)];
   const reboot: Step = {
     ...commandOn(stop, found[0].replace(/^[\s&;]+/, "")),
@@ -59,7 +67,7 @@ function ownSteps(stop: Step, command: string): readonly Step[] {
   return [...(before === "" ? [] : [commandOn(stop, before)]), reboot];
 }
 
-/** Pure. Why the reboots of a person's command may not be done in these steps. */
+/** Lists the reasons that the reboot in a custom command is not allowed for these steps. */
 export function rebootObjections(
   steps: readonly Step[],
   command: string,
@@ -67,14 +75,16 @@ export function rebootObjections(
 ): readonly Sentence[] {
   const nodes = [...new Set(steps.filter(({ reboots }) => reboots).map(({ node }) => node))];
   const rest = nodes.length > 0 ? command.replace(rebootAtEnd, "") : command;
-  // Nobody would wait for the one, and the other would not spare its host the reboot.
+  // Evenkeel would not wait for a reboot in the middle of the command, and an early `exit` would not skip the separate
+  // reboot step.
   if (rebootAnywhere.test(rest) || (nodes.length > 0 && /\bexit\b(?! [1-9])/.test(rest)))
     return [sentence("recovery/reboot-not-last")];
   return nodes.flatMap((node) => {
-    // At boot it would start as the leader it was, before anybody has looked whether another took its place.
+    // After a reboot the server would start as leader again, before Evenkeel could check whether another server had
+    // taken over.
     if (steps.some((one) => one.node === node && one.undo.kind === "by" && (one.undo.endedBy ?? []).length > 0))
       return [sentence("recovery/reboot-of-leader", { node })];
-    // A plan looks after the one server that it stops.
+    // The plan protects only the server that it stops, but a reboot would stop every server on the host.
     const servers = serversOn(node);
     return servers.length > 1 ? [sentence("recovery/reboot-takes-others", { node, servers: servers.join(", ") })] : [];
   });
@@ -84,9 +94,9 @@ function commandOn({ node, postconditions, turnOf }: Step, command: string): Ste
   return {
     title: sentence("recovery/step.command", { node }),
     node,
-    // It ends at the first line that fails.
+    // With `-e`, the shell exits at the first command that fails.
     effect: { kind: "run", command: { argv: ["/bin/sh", "-ec", command], runAs: "root" } },
-    // What it does nobody here knows: it is done when it ends without an error.
+    // Evenkeel cannot observe what a custom command does, so the step succeeds if the command exits without an error.
     changes: false,
     deadlineMs: commandMs,
     preconditions: postconditions,

@@ -11,7 +11,7 @@ import { commandWarnings, isOwnCommand, rebootObjections, takesCommand, withComm
 import { atOnceOf, fencedAt, recentOn, stepsToUndo, undoObstacle } from "./guards";
 import { wasSent } from "../journal/run-state";
 
-/** A plan with what it would send, kept in the core; a view only ever sees the plan. */
+/** A plan together with the effects that it would send. It stays in the core; the UI receives only the plan. */
 export interface Draft {
   readonly plan: Plan;
   readonly cluster: Cluster;
@@ -21,35 +21,38 @@ export interface Draft {
 
 export type Drafted = { readonly draft: Draft } | { readonly objections: readonly Sentence[] };
 
-/** A plan that lies longer rests on a cluster that was. */
+/** A plan expires after this long, because the cluster state that it was based on is out of date. */
 const planLivesMs = 15 * 60_000;
-/** An undo has no goal of its own to wait for beyond what its steps were judged by. */
+/** An undo needs little time for verification, because its steps have already been verified individually. */
 const undoVerifyMs = 60_000;
-/** More runs of one action on one target within a day are confirmed by a text that says so. */
+/** After this many runs of one action on one target within a day, the confirmation text includes the run count. */
 export const runsADay = 2;
 
 export interface PlanningParts extends LookParts {
   readonly performer: Performer;
   readonly newId: () => string;
-  /** Of all clusters, each with the name of its own. */
+  /** Lists the servers on a host across all clusters, each labelled with its cluster name. */
   readonly serversOn: (node: string) => readonly string[];
-  /** The SSH logins on the way to a node, and whether a connection that is open says so. */
+  /** Returns the SSH route to a node, and whether it was taken from an open connection. */
   readonly reachedAs: (cluster: Cluster, node: string) => Promise<{ readonly way: string; readonly isOpen: boolean }>;
 }
 
-/** What a plan is asked for. */
+/** The parameters of a request to plan a recovery. */
 export interface Wish {
   readonly action: string;
   readonly target: string;
-  /** A person's own, for while each server is stopped; empty for none. */
+  /** The user's custom command to run while each server is stopped, or an empty string. */
   readonly command: string;
-  /** Members that have had their turn already. */
+  /** Members to skip, because an earlier run has already processed them. */
   readonly leftOut: readonly string[];
-  /** What is to be said of the run that it goes on from. */
+  /** Warnings about the earlier run that this plan continues. */
   readonly told?: readonly Sentence[];
 }
 
-/** Looks at the cluster now and plans from what is seen, or says why not; what the readings no longer show of `restsOn` comes first. */
+/**
+ * Polls the cluster and builds a plan from its current state, or returns the blockers. An unmet condition in `restsOn`
+ * is reported before any other blocker.
+ */
 export function draftPlan(
   parts: PlanningParts,
   cluster: Cluster,
@@ -87,7 +90,7 @@ export function draftPlan(
         ...told,
         ...warnings,
       ],
-      // Who goes on does to the rest what was done to the others.
+      // A resumed rolling operation must use the same command as before, so the command cannot be edited.
       command: takesCommand(left) && leftOut.length === 0 ? command : null,
       ...(steps.some(({ turnOf }) => turnOf !== undefined) && { rolling: { leftOut: [...leftOut], command } }),
       assumptions: [...assumptions],
@@ -98,7 +101,10 @@ export function draftPlan(
   });
 }
 
-/** To start one that was fenced throws away what it alone has. No reading shows that, and the journal does. */
+/**
+ * Raises the risk of starting a fenced member, because that discards the writes that only this member has. Only the
+ * journal shows that it was fenced; the readings do not.
+ */
 function afterFence<S>(
   made: PlannedSteps,
   recovery: RecoveryAction<S>,
@@ -113,7 +119,10 @@ function afterFence<S>(
     : { ...made, risk: "R3", warnings: [sentence("recovery/warning.fenced", { member, at }), ...made.warnings] };
 }
 
-/** Pure. What is left of rolling work, or why nothing is. Other recoveries may lie between: what stopped it had to be mended first. */
+/**
+ * Builds the request that resumes a rolling operation, or returns the reason that it cannot be resumed. Other
+ * recoveries may have run in between, to fix the problem that stopped it.
+ */
 export function restOf(run: RunRecord, runs: readonly RunRecord[]): Wish | Sentence {
   const { action, target, rolling } = run;
   const turns = turnsLeftBy(run);
@@ -128,7 +137,7 @@ export function restOf(run: RunRecord, runs: readonly RunRecord[]): Wish | Sente
   return { action, target, command: rolling.command, leftOut: turns.done, told };
 }
 
-/** Plans to take back what a run left, from the run's own record and fresh readings. */
+/** Plans the undo of a run from the run's record and fresh readings. */
 export async function draftUndo(
   parts: PlanningParts,
   cluster: Cluster,
@@ -146,7 +155,7 @@ export async function draftUndo(
   const first = left[0];
   if (first === undefined) return { objections: [sentence("recovery/undo-already")] };
   const unread = look.missing([...first.preconditions, ...first.awaited]);
-  // What cannot be read a person may know.
+  // If the full preconditions cannot be confirmed, use the weaker set and require the operator to attest to the rest.
   const needed = [...(unread === null ? first.preconditions : atOnceOf(first)), ...first.awaited];
   const unsafe = look.missing(needed);
   if (unsafe !== null) return { objections: [unread ?? unsafe] };
@@ -218,7 +227,10 @@ async function verifySteps({ performer }: PlanningParts, steps: readonly Step[])
   return (await Promise.all(checks)).flat();
 }
 
-/** From a step that must not stay as the last one to the next that cannot be taken back. */
+/**
+ * Flags the steps whose failure triggers a rollback: from a step that the run must not end on, through the next
+ * irreversible step.
+ */
 function whichTakeBack(steps: readonly Step[]): readonly boolean[] {
   let isOpen = false;
   return steps.map(({ takesBack, undo }) => {
@@ -277,7 +289,8 @@ async function showOperation(
 }
 
 function confirmationOf(risk: Risk, often: number, { name }: Cluster, action: string, target: string): Confirmation {
-  // A whole line, which nobody types by habit; what it means is said by the warnings of the plan.
+  // The confirmation text is a whole line so that it cannot be typed out of habit. The plan's warnings explain the
+  // risk.
   const line = `${name}: ${action.split("/")[1] ?? action} ${target}`;
   if (often >= runsADay)
     return {
@@ -288,7 +301,10 @@ function confirmationOf(risk: Risk, often: number, { name }: Cluster, action: st
   return { kind: "type", text: risk === "R2" ? name : line };
 }
 
-/** Covers every byte that would be sent, to whom and as whom, what it is judged by, what it risks and what it comes to; times are no part of it. */
+/**
+ * Hashes every byte that the plan would send, with the target nodes, accounts, postconditions, risk and goal.
+ * Timestamps are excluded.
+ */
 export function fingerprintOf(
   cluster: Cluster,
   { action, target, risk, undoes, goal }: Pick<Plan, "action" | "target" | "risk" | "undoes" | "goal">,
@@ -312,7 +328,7 @@ export function fingerprintOf(
     .digest("hex");
 }
 
-/** What differs between the plan that was read and the one that would run now; null when nothing does. */
+/** Describes how the reviewed plan differs from the plan that would run now, or returns null if they match. */
 export function differenceOf(seen: Plan, now: Plan): Sentence | null {
   if (seen.fingerprint === now.fingerprint) return null;
   if (seen.risk !== now.risk) return sentence("recovery/plan-risk-changed", { before: seen.risk, after: now.risk });

@@ -1,7 +1,10 @@
 import { createDiffieHellmanGroup, generateKeyPairSync, getCiphers, getCurves } from "node:crypto";
 import type { Algorithms, CipherAlgorithm, KexAlgorithm, MacAlgorithm } from "ssh2";
 
-/** What the runtime's crypto library can do; naming what it cannot throws before the handshake. Electron's lacks some of Node's. */
+/**
+ * The algorithms that the runtime's crypto library supports. Offering an unsupported one throws before the handshake,
+ * and Electron supports fewer than Node.
+ */
 export interface CryptoAbilities {
   readonly ciphers: ReadonlySet<string>;
   readonly curves: ReadonlySet<string>;
@@ -23,15 +26,15 @@ function canDo(work: () => unknown): boolean {
     work();
     return true;
   } catch {
-    // A library without the algorithm says so by throwing; what it says differs with each.
+    // An unsupported algorithm throws, and the error differs between crypto libraries.
     return false;
   }
 }
 
 /**
- * Pure. Elliptic curves first; finite-field groups beyond 14 take seconds in a JavaScript runtime and block everything meanwhile.
- * SHA-1, CBC and DSA are broken and not offered. ChaCha20 and encrypt-then-MAC stand last: without strict key exchange they let an
- * attacker cut off the first packets, and a server that offers anything else is then not asked to use them.
+ * Lists the SSH algorithms to offer, in order of preference. Elliptic curves come first. Finite-field groups above 14
+ * are omitted, because they block the event loop for seconds. SHA-1, CBC and DSA are omitted as insecure. ChaCha20 and
+ * encrypt-then-MAC come last, because without strict key exchange they allow a prefix truncation attack.
  */
 export function allowedAlgorithms(
   can: CryptoAbilities,
@@ -65,7 +68,10 @@ function named<T>(list: readonly (readonly [boolean, T])[]): T[] {
   return list.filter(([isAble]) => isAble).map(([, name]) => name);
 }
 
-/** Pure. The algorithm that makes this link open to cut-off first packets (CVE-2023-48795), or null when none does. */
+/**
+ * Returns the negotiated algorithm that makes the connection vulnerable to prefix truncation (Terrapin,
+ * CVE-2023-48795), or null if there is none.
+ */
 export function openToPrefixTruncation(agreed: {
   readonly cipher: string;
   readonly mac: string;

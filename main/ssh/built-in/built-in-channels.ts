@@ -6,7 +6,7 @@ import { SshError } from "../ssh-error";
 import { channelOpenMs, whileLinked, type Connection, type ShellChannel } from "../transport";
 import { TunnelSocket } from "./tunnel";
 
-/** The launcher on a session channel of ssh2. */
+/** Opens an ssh2 session channel and starts the shell launcher on it. */
 export function openShellOf(client: Client, node: string, onLost: Connection["onLost"]): Promise<ShellChannel> {
   const silent = { ms: channelOpenMs, error: () => new SshError("silent", node, { stage: "ssh/stage.channel" }) };
   const discard = (late: ShellChannel): void => late.close();
@@ -18,7 +18,7 @@ export function openShellOf(client: Client, node: string, onLost: Connection["on
   });
 }
 
-/** A stream that the node opens; the address is resolved there. */
+/** Opens a forwarded TCP or Unix socket stream from the node. The address is resolved on the node. */
 export function dialBy(
   client: Client,
   target: DialTarget,

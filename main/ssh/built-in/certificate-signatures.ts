@@ -5,7 +5,7 @@ import { WireReader, wireString } from "../keys/wire-form";
 
 const userAuthRequest = 50;
 
-/** The part of ssh2 that lays out an outgoing packet; not in its typings. */
+/** The internal ssh2 object that builds outgoing packets. It is not in ssh2's type definitions. */
 interface PacketWriter {
   readonly allocStart: number;
   alloc(payloadBytes: number): Buffer;
@@ -13,9 +13,9 @@ interface PacketWriter {
 }
 
 /**
- * Lets a client log in with a certificate. ssh2 names the certificate's type inside the signature too, where OpenSSH wants the plain
- * key's (ssh2 1.17.0, `authPK`); the one packet that carries such a signature is laid out again before it is encrypted. To be called
- * when a handshake is complete: ssh2 takes a new packet writer into use then.
+ * Patches an ssh2 client so that it can log in with a user certificate. ssh2 1.17.0 (`authPK`) puts the certificate
+ * type in the signature, but OpenSSH expects the plain key type, so that packet is rewritten before encryption. Call
+ * this after the handshake, because ssh2 switches to a new packet writer then.
  */
 export function allowCertificates(client: Client): void {
   const inside = client as unknown as {
@@ -34,8 +34,8 @@ export function allowCertificates(client: Client): void {
 }
 
 /**
- * Pure. A login request signed with a certificate, its signature named for the plain key; null for every other packet. What follows the
- * request in the packet is padding.
+ * Rewrites a certificate login request so that its signature names the plain key type. Returns null for any other
+ * packet. The request has this layout, followed by padding:
  * ```
  * byte 50, string user, string "ssh-connection", string "publickey", boolean true, string algorithm, string key,
  * string { string algorithm, string signature }

@@ -31,15 +31,18 @@ export interface ConnectionParts {
   readonly prompter: Prompter;
   readonly hostKeys: HostKeyCheck;
   readonly secrets: SessionSecrets;
-  /** The line before one sshd: so many logins at once, and no more. */
+  /** Returns the limiter that caps concurrent logins to a hop's sshd. */
   readonly gateOf: (hop: ResolvedLogin) => LoginLimiter;
-  /** How many hosts this desktop keeps links to; left out, one. */
+  /** The number of hosts that Evenkeel stays connected to, which scales the keepalive interval. Defaults to 1. */
   readonly hostCount?: number;
-  /** Left out, it is wanted until it is there. */
+  /** Cancels the connection attempt when aborted. */
   readonly unwanted?: AbortSignal;
-  /** Where a key or a ticket that only the system's ssh can use is left to try, the login is given up before a person is asked. */
+  /**
+   * If true, the login fails before prompting the user when there is an untried key or Kerberos ticket that only the
+   * system ssh client can use.
+   */
   readonly isLeaving?: boolean;
-  /** Whether there is a Kerberos ticket on this desktop; left out, there is none. */
+  /** Returns true if this computer has a Kerberos ticket. If omitted, no ticket is assumed. */
   readonly hasTicket?: () => Promise<boolean>;
 }
 
@@ -47,13 +50,17 @@ const stageMs = 15_000;
 
 const algorithms = allowedAlgorithms(readCryptoAbilities());
 
-/** Logs in by ssh2 on the target through its jump hosts, each hop with its own login and its own host key. Throws SshError. */
+/**
+ * Connects to the target through its jump hosts with ssh2. Each hop has its own login and host key check. Throws
+ * SshError.
+ */
 export async function connect(login: ResolvedLogin, parts: ConnectionParts): Promise<Connection> {
   const clients: Client[] = [];
   const certifiedUntil: number[] = [];
   const loss = createLoss();
   const close = (): void => {
-    // Inner first: an outer client that ends does not tell the one on top of it.
+    // Close the innermost client first, because closing an outer client does not notify the clients tunnelled through
+    // it.
     for (const client of [...clients].reverse()) client.destroy();
   };
   loss.listen(close);
@@ -68,7 +75,7 @@ export async function connect(login: ResolvedLogin, parts: ConnectionParts): Pro
         let isGreeted = false;
         client.once("handshake", () => (isGreeted = true));
         client.on("error", (error: Error & { level?: string }) => {
-          // A key that cannot sign is passed over like one that was refused; ssh2 goes on with the next.
+          // Ignore a signing error. ssh2 treats the key as rejected and tries the next one.
           if (error.level !== "agent") loss.lose(lostError(hop, error, isGreeted));
         });
         client.on("close", () => loss.lose(new SshError("link-lost", hop.host, { problem: "ssh/connection-closed" })));
@@ -100,13 +107,19 @@ function loseWhenSilent(loss: Loss, client: Client, host: string, { hostCount = 
   hearPackets(client, heard);
 }
 
-/** Who makes the login is chosen for the target alone, so what asks for another client names the target, beside the hop that refused. */
+/**
+ * Attributes an error that may call for a different SSH client to the target host, because the client is chosen per
+ * target. The failing hop is added as a parameter.
+ */
 function ofTarget(error: SshError, target: string): SshError {
   if (needShownBy(error) === null && error.kind !== "no-common-algorithm") return error;
   return new SshError(error.kind, target, { ...error.facts, hop: error.node }, error);
 }
 
-/** The stream that carries the next hop closes at once when it is destroyed; over a bare channel of ssh2 the client on it would wait for ever. */
+/**
+ * Opens the stream to the next hop. The stream closes immediately when destroyed; on a raw ssh2 channel, the tunnelled
+ * client would wait forever.
+ */
 async function dialThrough(below: Client, hop: ResolvedLogin, loss: Loss): Promise<Duplex> {
   const target = { kind: "tcp", host: hop.hostName, port: hop.port } as const;
   try {
@@ -120,7 +133,7 @@ async function dialThrough(below: Client, hop: ResolvedLogin, loss: Loss): Promi
   }
 }
 
-/** Gives when a certificate that was taken ceases to be valid. */
+/** Logs in to one hop. Returns the expiry time of the certificate that was accepted, or null. */
 async function logIn(
   client: Client,
   hop: ResolvedLogin,
@@ -186,7 +199,7 @@ async function logIn(
       ...(stream === null ? { host: hop.hostName, port: hop.port } : { sock: stream }),
       username: hop.user,
       readyTimeout: 0,
-      // A server that is not OpenSSH may forward to a Unix socket as well; one that cannot says so.
+      // Servers other than OpenSSH may also support Unix socket forwarding, and they return an error if they do not.
       strictVendor: false,
       ...keepaliveAmong(parts.hostCount ?? 1),
       algorithms: { ...algorithms, serverHostKey: [...serverHostKey] as ServerHostKeyAlgorithm[] },
@@ -194,19 +207,23 @@ async function logIn(
       authHandler: authHandlerOf(attempts),
       debug: handshake.note,
     });
-    // A forwarded keystroke waits 40 ms for company otherwise; on a channel below there is no socket to tell.
+    // Disable Nagle's algorithm, which would delay small writes by 40 ms. A tunnelled hop has no socket of its own to
+    // configure.
     client.once("connect", () => void (stream === null && client.setNoDelay(true)));
   });
 }
 
-/** A question is withdrawn when its connection is gone, but for a passphrase: that is of a key, and other hosts wait for it. */
+/**
+ * Wraps a prompter so that prompts are cancelled when the connection is lost. Passphrase prompts are not, because other
+ * hosts may be waiting for the same key.
+ */
 function withdrawnWith(loss: Loss, prompter: Prompter): Prompter {
   const gone = new AbortController();
   loss.listen(() => gone.abort());
   return { ask: (question) => prompter.ask(question, question.kind === "passphrase" ? undefined : gone.signal) };
 }
 
-/** The clock of this side stands still while a person thinks. */
+/** Wraps a prompter so that the login timeout is paused while waiting for the user. */
 function patiently(timeout: PausableTimeout, prompter: Prompter): Prompter {
   return {
     ask: async (question) => {
@@ -220,7 +237,7 @@ function patiently(timeout: PausableTimeout, prompter: Prompter): Prompter {
   };
 }
 
-/** As ssh2 names what could not be agreed on. */
+/** Maps ssh2's names for the negotiated algorithm categories to message codes. */
 const offers: Readonly<Record<string, string>> = {
   "KEX method": "ssh/offer.exchange",
   "Host key format": "ssh/offer.host-key",
@@ -249,24 +266,24 @@ function unsafeHandshake(hop: ResolvedLogin, agreed: NegotiatedAlgorithms, hands
 
 function authHandlerOf(attempts: LoginAttempts): NonNullable<ConnectConfig["authHandler"]> {
   return (_methodsLeft, _isPartial, next) => {
-    // The typings leave out `false`, ssh2's own word for "nothing left to try".
+    // ssh2's type definitions omit `false`, which means that there are no more methods to try.
     const answer = next as (method: AnyAuthMethod | false) => void;
     attempts.next().then(answer, () => answer(false));
   };
 }
 
-/** ssh2 tells what failed by `level` and by its text. */
+/** Converts an ssh2 error into an SshError, based on its `level`, code and message text. */
 function lostError(
   hop: ResolvedLogin,
   error: Error & { level?: string; code?: string | number },
   isGreeted: boolean,
 ): SshError {
   const facts = { address: hop.hostName, port: hop.port, user: hop.user, problem: error.message };
-  // sshd drops a login beyond its limits without a word; the socket ends before the greeting, or is reset.
+  // When sshd is over its connection limit, it closes or resets the socket before sending its banner.
   if (!isGreeted && (/lost before handshake/i.test(error.message) || error.code === "ECONNRESET"))
     return new SshError("dropped", hop.host, facts, error);
   if (error.level === "client-authentication") return new SshError("login-refused", hop.host, facts, error);
-  // A number is the reason the server gave for disconnecting.
+  // A numeric code is the disconnect reason sent by the server.
   if (typeof error.code === "number") return new SshError("link-lost", hop.host, facts, error);
   if (error.level === "client-timeout")
     return new SshError("silent", hop.host, { stage: "ssh/stage.keepalive" }, error);

@@ -1,16 +1,19 @@
 import type { Client } from "ssh2";
 
 export interface HandshakeLog {
-  /** For ssh2's `debug`. */
+  /** The callback for ssh2's `debug` option. */
   readonly note: (line: string) => void;
-  /** Whether both sides keep to strict key exchange. */
+  /** Returns true if both sides use strict key exchange. */
   isStrict(): boolean;
-  /** What could not be agreed on, with both sides' offers as comma lists; null when nothing is known of it. */
+  /**
+   * Returns the algorithm category that could not be negotiated, with each side's offer as a comma-separated list.
+   * Returns null if no failure was logged.
+   */
   disagreement(): { readonly what: string; readonly ours: string; readonly theirs: string } | null;
 }
 
 /**
- * ssh2 tells what each side offered in its debug lines alone.
+ * Parses ssh2's debug output, which is the only place that shows the algorithms each side offered:
  * ```
  * Handshake: (local) KEX method: curve25519-sha256,ecdh-sha2-nistp256
  * Handshake: (remote) KEX method: sntrup761x25519-sha512@openssh.com
@@ -42,7 +45,7 @@ export function createHandshakeLog(): HandshakeLog {
   };
 }
 
-/** Every packet costs a line of text while ssh2's debugging is on, and it offers no way to switch it off again. */
+/** Turns off ssh2's debug output, which formats a line for every packet. ssh2 has no public way to turn it off. */
 export function stopLogging(client: Client): void {
   const inside = client as unknown as { readonly _protocol?: { _debug?: unknown } };
   if (inside._protocol !== undefined) inside._protocol._debug = undefined;

@@ -2,19 +2,24 @@ import type { Client } from "ssh2";
 import type { Clock } from "../../clock";
 
 const intervalBoundsMs = { least: 5_000, most: 30_000 };
-/** Between two questions of all links together: asked every five seconds, two thousand hosts cost more than all their readings. */
+/**
+ * The target spacing between keepalives across all connections. At one every five seconds, keepalives for 2,000 hosts
+ * would cost more than polling them.
+ */
 const apartMs = 15;
-/** A question stays unanswered at least so long before the link is given up. */
+/** The minimum time that a keepalive must go unanswered before the connection is closed. */
 const patienceMs = 15_000;
-/** ssh2 gives a link up that answered no question for so long, whatever it is used to. */
+/** ssh2 closes a connection that has answered no keepalive for this long, regardless of its earlier response times. */
 const longestMs = 60_000;
-/** One living link in a hundred million would be silent for so long. */
+/** The phi threshold. At 8, only one healthy connection in 100 million would be unresponsive for that long. */
 const mostSuspicion = 8;
-/** TCP sends what was lost again after seconds, also on a link that never stalled before. */
+/**
+ * The minimum standard deviation. A TCP retransmission can take seconds, even on a connection that has never stalled.
+ */
 const leastDeviationMs = 2_400;
 const keptGaps = 20;
 
-/** As ssh2 takes it. */
+/** Returns ssh2's keepalive options, scaled to the number of hosts. */
 export function keepaliveAmong(hostCount: number): {
   readonly keepaliveInterval: number;
   readonly keepaliveCountMax: number;
@@ -24,8 +29,9 @@ export function keepaliveAmong(hostCount: number): {
 }
 
 /**
- * Pure. Phi: minus the decimal logarithm of the chance that a link with these gaps is silent for so long (Hayashibara et al., 2004). The normal
- * distribution is approximated as by Bowling et al., 2009.
+ * Computes phi for the accrual failure detector (Hayashibara et al., 2004): minus the base-10 logarithm of the
+ * probability that a connection with these packet gaps stays idle this long. The normal distribution is approximated as
+ * in Bowling et al., 2009.
  */
 function suspicion(gapsMs: readonly number[], silentMs: number): number {
   const meanOf = (values: readonly number[]): number => values.reduce((sum, one) => sum + one) / values.length;
@@ -36,8 +42,9 @@ function suspicion(gapsMs: readonly number[], silentMs: number): number {
 }
 
 /**
- * Calls `giveUp` when a link is silent for longer than its past makes likely: twenty seconds for a steady one that is asked every five. Silence is
- * counted in turns of a timer, so a desktop that stood still, and asked nothing, suspects nobody.
+ * Calls `giveUp` when a connection has been unresponsive for improbably long, given its history. That is 20 seconds for
+ * a steady connection with 5-second keepalives. Idle time is counted in timer ticks, so that suspending this computer
+ * causes no false alarms.
  */
 export function watchSilence(
   intervalMs: number,
@@ -52,7 +59,7 @@ export function watchSilence(
     if (silentMs >= intervalMs + patienceMs && suspicion(gapsMs, silentMs) > mostSuspicion) giveUp();
   }, intervalMs).unref();
   const heard = (): void => {
-    // Packets come in bunches; nothing is due sooner than the next question.
+    // Packets arrive in bursts, so record at most one gap per keepalive interval.
     if (clock.monotonicMs() - notedAt >= intervalMs) {
       gapsMs = [...gapsMs.slice(1), Math.max(intervalMs, silentMs)];
       notedAt = clock.monotonicMs();
@@ -63,7 +70,10 @@ export function watchSilence(
   return { heard, end: () => clearInterval(timer) };
 }
 
-/** Whole packets are the signs of life: a link that lets a byte through now and then answers nothing. ssh2 tells nobody of them. */
+/**
+ * Calls `heard` for each complete packet, using an ssh2 internal because there is no public event. Raw bytes do not
+ * count, because a connection that only trickles bytes is unusable.
+ */
 export function hearPackets(client: Client, heard: () => void): void {
   const { _protocol: protocol } = client as unknown as { readonly _protocol?: { _onPacket?: () => void } };
   if (protocol?._onPacket === undefined)

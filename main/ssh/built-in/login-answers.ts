@@ -3,8 +3,9 @@ import type { AuthenticationType, Client } from "ssh2";
 type Handler = (protocol: unknown, ...facts: readonly unknown[]) => void;
 
 /**
- * Hears what a server answers to a login before ssh2 does, which keeps two things to itself (1.17.0): that a key held by an agent was right
- * and more is asked for (it reports the answer before that one), and what PAM says without asking (it answers an empty round by itself).
+ * Intercepts the server's authentication responses, because ssh2 1.17.0 hides two things: the partial success of an
+ * agent key (it reports the previous response instead), and PAM messages that have no prompts (it answers those rounds
+ * itself).
  */
 export function hearLoginAnswers(
   client: Client,

@@ -12,49 +12,61 @@ import { certificateProblem } from "../keys/user-certificate";
 export interface LoginParts {
   readonly prompter: Prompter;
   readonly secrets: SessionSecrets;
-  /** This side's clock stands still while a person thinks or another login has its turn. */
+  /** The login timeout, which is paused while waiting for the user or for another login's password attempt. */
   readonly timeout: { pause(): void; resume(): void };
   readonly nowMs: () => number;
-  /** What the server said before the login, made inert. */
+  /** Returns the server's pre-login banner, with control characters escaped. */
   readonly banner: () => string;
-  /** Ends the connection at once; no answer is sent. */
+  /** Closes the connection immediately, without responding to the server. */
   readonly giveUp: (error: SshError) => void;
-  /** Another client may go on: nobody is asked for a password while a key or a ticket is left that only the system's ssh can use. */
+  /**
+   * True if Evenkeel may fall back to the system ssh client. The user is then not prompted for a password while there
+   * is an untried key or ticket that only that client can use.
+   */
   readonly isLeaving: boolean;
-  /** Whether there is a Kerberos ticket on this desktop. */
+  /** Returns true if this computer has a Kerberos ticket. */
   readonly hasTicket: () => Promise<boolean>;
 }
 
 export interface LoginAttempts {
-  /** The next method to try with this server, or false when there is none left. */
+  /** Returns the next authentication method to try, or false if none is left. */
   next(): Promise<AnyAuthMethod | false>;
-  /** The server's answer to the last one, and what it takes next. `isPartial`: it was right, and more is asked. */
+  /**
+   * Records the server's response to the last attempt and the methods that it still accepts. `isPartial` means that the
+   * attempt succeeded but further authentication is required.
+   */
   refused(methodsLeft: readonly AuthenticationType[], isPartial: boolean): void;
-  /** Why nothing was left, for the message; null when the server simply refused all. */
+  /** Returns the specific reason that authentication failed, or null if the server simply rejected every method. */
   failure(): SshError | null;
-  /** What the server would have taken, as it last said. */
+  /** Returns the authentication methods that the server last offered. */
   methods(): string;
   succeeded(): void;
-  /** Of the certificates that were taken, when the first ceases to be valid, desktop wall clock; null where none was, or none ceases. */
+  /**
+   * Returns the earliest expiry of the accepted certificates, in local wall-clock time. Returns null if none was used
+   * or none expires.
+   */
   certifiedUntil(): number | null;
-  /** The connection is over, logged in or not. `isVerdict`: the server itself ended it, so a password it was just given was not right. */
+  /**
+   * Called when the connection closes. `isVerdict` means that the server closed it, so a password that was just sent
+   * counts as wrong.
+   */
   over(isVerdict: boolean): void;
 }
 
 type Result = { readonly left: readonly AuthenticationType[] | null; readonly isPartial: boolean };
 type Attempts = AsyncGenerator<AnyAuthMethod, Result, Result>;
 
-/** Wrong answers to prompts other than a password's, before the login is given up. */
+/** The login is abandoned after this many wrong responses to prompts other than the password prompt. */
 const mostPromptFailures = 2;
-/** Rounds of prompts in one attempt; real ones take three at most. */
+/** The maximum rounds of prompts in one attempt. Real servers use three at most. */
 const mostRounds = 12;
 const longestPrompt = 1_000;
 const mostPrompts = 8;
 
-/** Only this is answered with a password; whatever else is asked is shown to the person as it stands. */
+/** Only a prompt that matches this is answered with a password. Any other prompt is shown to the user verbatim. */
 const passwordPrompt = /^(?:\([^)]*\) )?(?:\S+@\S+'s )?password(?: for \S+)?: ?$/i;
 
-/** The order OpenSSH uses: certificates and keys, then what a person types. */
+/** Tries authentication methods in OpenSSH's order: certificates and keys first, then the interactive methods. */
 export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): LoginAttempts {
   const { secrets } = parts;
   const host = `${login.hostName}:${login.port}`;
@@ -63,7 +75,7 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
   let problem: SshError | null = null;
   let answered: Result = { left: null, isPartial: false };
   let turn: Awaited<ReturnType<SessionSecrets["turn"]>> | null = null;
-  /** The password that the server is judging. */
+  /** The password that has been sent and is awaiting the server's response. */
   let tried: KnownPassword | null = null;
   let isOver = false;
   let promptFailures = 0;
@@ -83,20 +95,24 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
       exhausted.add(method);
       if (method === "publickey") result = yield* byKeys(result);
       else result = yield* byPassword(method, result);
-      // After a right answer the server names what it asks besides, and what was done with before may be due again.
+      // After a partial success the server lists the methods that it still requires, which may include ones already
+      // tried.
       if (result.isPartial) exhausted.clear();
     }
   }
 
   let certifiedUntilMs = Number.POSITIVE_INFINITY;
-  /** The key that the server is judging. */
+  /** The key that has been offered and is awaiting the server's response. */
   let underJudgement: Identity | null = null;
   function noteTaken(): void {
     certifiedUntilMs = Math.min(certifiedUntilMs, underJudgement?.certificate?.validBefore ?? Number.POSITIVE_INFINITY);
     underJudgement = null;
   }
 
-  /** What ssh would try before it asks a person, and this side cannot; null where there is nothing of the kind. */
+  /**
+   * Returns an error for a security key or Kerberos ticket that OpenSSH would try before prompting but the built-in
+   * client cannot use. Returns null if there is none.
+   */
   async function leftToSystemSsh(left: readonly string[] | null): Promise<SshError | null> {
     if (deviceKey !== null && left?.includes("publickey") === true) return deviceKey;
     const mayTry = login.mayUseTicket && left?.includes("gssapi-with-mic") === true && (await parts.hasTicket());
@@ -105,7 +121,7 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
 
   const offered = new Set<Identity>();
   let known: readonly Identity[] | null = null;
-  /** A key in a security device, which was found and cannot be asked. */
+  /** Set if a hardware security key was found, which the built-in client cannot use. */
   let deviceKey: SshError | null = null;
 
   async function* byKeys(before: Result): Attempts {
@@ -133,7 +149,10 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
     return result;
   }
 
-  /** A key that stays locked is passed over, and told if nothing else logs in. */
+  /**
+   * Prepares an identity to be offered. A key that cannot be unlocked is skipped, and reported only if no other method
+   * succeeds.
+   */
   async function revealed(identity: Identity): Promise<Identity | null> {
     const sign: Identity["sign"] = async (data, hash) => {
       try {
@@ -184,7 +203,10 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
     return result;
   }
 
-  /** The password to try now, known or asked for; null when none may be tried any more. The turn is held until the server has judged it. */
+  /**
+   * Returns the next password to try, from the cache or a prompt, or null if no more attempts are allowed. The
+   * account's password lock is held until the server responds.
+   */
   async function nextPassword(): Promise<Buffer | null> {
     const mine = turn ?? (await paused(() => secrets.turn(login.user, host)));
     if (isOver) {

@@ -1,11 +1,11 @@
 export interface PausableTimeout {
-  /** The clock stands still while a person thinks. */
+  /** Pauses the timeout, for example while waiting for the user. */
   pause(): void;
   resume(): void;
   stop(): void;
 }
 
-/** Calls `spent` when `limitMs` have passed, pauses left out. */
+/** Calls `spent` after `limitMs`, not counting the time spent paused. */
 export function createPausableTimeout(limitMs: number, spent: () => void): PausableTimeout {
   let leftMs = limitMs;
   let startedAt = performance.now();

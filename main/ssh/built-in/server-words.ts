@@ -1,9 +1,12 @@
 import { visible } from "../../../contract/logic/visible";
 
-/** Characters kept of all that a server says before a login; law texts are shorter, floods are not. */
+/** The maximum length of the pre-login banner. It fits any legal notice but limits a flood of text. */
 const mostCharacters = 16_384;
 
-/** What a server says before a login (banner), bounded and made inert. It is shown to a person and never read by anything. */
+/**
+ * Collects the server's pre-login banner, truncated and with control characters escaped. The text is only displayed,
+ * never parsed.
+ */
 export function createServerWords(): { note(text: string): void; said(): string } {
   let words = "";
   return {

@@ -2,11 +2,11 @@ import { Duplex } from "node:stream";
 import type { SshError } from "../ssh-error";
 
 /**
- * A channel as a socket that client libraries take for one of their own. A channel of ssh2 that is destroyed waits for the other
- * side's word and then for its reader, so over a dead link it never closes and what waits on it hangs; this one closes at once.
+ * Wraps an SSH channel so that client libraries can use it as a socket. A destroyed ssh2 channel waits for the peer and
+ * then for its reader, so it never closes on a dead connection. This wrapper closes immediately.
  */
 export class TunnelSocket extends Duplex {
-  /** Of the write under way, which a channel that closed meanwhile would never answer. */
+  /** The callback of the pending write, which the channel would never call if it closed first. */
   private written: ((error?: Error) => void) | null = null;
   private isGone = false;
 
@@ -26,7 +26,7 @@ export class TunnelSocket extends Duplex {
     this.once("close", stopListening);
   }
 
-  /** The link below is gone: nothing more comes, and what waits is told why. */
+  /** Destroys the socket with the given error, because the underlying SSH connection was lost. */
   lose(error: SshError): void {
     this.destroy(error);
   }
@@ -44,7 +44,10 @@ export class TunnelSocket extends Duplex {
     this.channel.write(chunk, (error) => this.written?.(error ?? undefined));
   }
 
-  /** What waited goes as one packet: each packet costs a cipher and a system call here, and wakes sshd and the service there. */
+  /**
+   * Sends buffered writes as one packet, because each packet costs an encryption and a system call here, and wakes sshd
+   * and the service on the host.
+   */
   override _writev(waiting: { readonly chunk: Buffer }[], done: (error?: Error | null) => void): void {
     this._write(Buffer.concat(waiting.map(({ chunk }) => chunk)), "binary", done);
   }
@@ -56,12 +59,12 @@ export class TunnelSocket extends Duplex {
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
     this.channel.close();
-    // What still arrives is drained, or the channel's window stays shut and its close never comes.
+    // Drain any remaining data. Otherwise the channel's window stays full and its close message never arrives.
     this.channel.resume();
     done(error);
   }
 
-  // Delay and keepalive are the connection's own affair.
+  // A no-op. Nagle's algorithm and keepalives are configured on the SSH connection itself.
   setNoDelay(): this {
     return this;
   }

@@ -1,4 +1,4 @@
-// Resolving every host of a config would take quadratic time if each looked at every block.
+// An index of config blocks by host name. Without it, resolving every host in a config would take quadratic time.
 import type { Block } from "./ssh-config";
 
 interface BlockIndex {

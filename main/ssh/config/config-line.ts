@@ -1,16 +1,19 @@
-/** One line of an ssh_config that says something, as OpenSSH takes it apart. */
+/** A non-empty, non-comment line of ssh_config, split as OpenSSH splits it. */
 export interface ConfigLine {
-  /** In small letters. */
+  /** The keyword, in lower case. */
   readonly keyword: string;
-  /** What stands behind the keyword, as it is written. */
+  /** The raw text after the keyword. */
   readonly rest: string;
-  /** Its words without quotation marks, up to a comment; null where a mark is not closed. */
+  /** The unquoted arguments, up to any comment. Null if a quote is not closed. */
   readonly words: readonly string[] | null;
 }
 
-/** `Keyword value`, `Keyword=value`, `Keyword "a b" c # why`; null for an empty line or a comment. */
+/**
+ * Parses a line such as `Keyword value`, `Keyword=value` or `Keyword "a b" c # why`. Returns null for an empty line or
+ * a comment.
+ */
 export function lineOf(raw: string): ConfigLine | null {
-  // Not the first letter, whatever it is.
+  // Trim trailing whitespace, but never the line's first character.
   const line = raw.slice(0, 1) + raw.slice(1).replace(/[ \t\r\n\f]+$/, "");
   const first = delimited(line);
   const found = first?.word === "" ? delimited(first.rest) : first;
@@ -19,7 +22,10 @@ export function lineOf(raw: string): ConfigLine | null {
   return { keyword: found.word.toLowerCase(), rest, words: wordsOf(rest) };
 }
 
-/** `strdelim` of OpenSSH: up to a blank or one `=`, or to the end of what is quoted; null where a quotation mark is not closed. */
+/**
+ * Splits off the first token, like OpenSSH's `strdelim`: up to whitespace, one `=` or the closing quote. Returns null
+ * if a quote is not closed.
+ */
 export function delimited(text: string): { readonly word: string; readonly rest: string } | null {
   const skipBlanks = (behind: string): string => behind.replace(/^[ \t\r\n]+/, "");
   const end = text.search(/[ \t\r\n"=]/);
@@ -34,7 +40,10 @@ export function delimited(text: string): { readonly word: string; readonly rest:
   return { word: text.slice(0, end), rest: isBeforeSign ? skipBlanks(rest.slice(1)) : rest };
 }
 
-/** `argv_split` of OpenSSH: a quotation mark may stand anywhere in a word, and `#` begins a comment only where a word would begin. */
+/**
+ * Splits arguments like OpenSSH's `argv_split`: a quote may appear anywhere in a word, and `#` starts a comment only at
+ * the beginning of a word.
+ */
 function wordsOf(text: string): readonly string[] | null {
   const words: string[] = [];
   let word: string | null = null;

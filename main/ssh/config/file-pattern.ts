@@ -5,8 +5,8 @@ import { inTurn } from "../../files/file-turns";
 const wildcard = /[*?[]/;
 
 /**
- * The files that an absolute pattern means, as glob(3) finds them: with wildcards in any part of the path, hidden ones only by a dot that is
- * written, in the order of their whole names. A path without wildcards is itself, whether it is there or not.
+ * Expands an absolute pattern like glob(3), sorted by full path. Wildcards may appear in any path component, and hidden
+ * files match only an explicit dot. A path without wildcards is returned as is, even if it does not exist.
  */
 export async function filesLike(pattern: string): Promise<readonly string[]> {
   if (!wildcard.test(pattern)) return [pattern];
@@ -27,7 +27,7 @@ export async function filesLike(pattern: string): Promise<readonly string[]> {
   return [...found].sort();
 }
 
-/** `*`, `?`, `[a-c]` and `[!a-c]`. */
+/** Converts one glob component into a regular expression. Supports `*`, `?`, `[a-c]` and `[!a-c]`. */
 function expressionOf(part: string): RegExp {
   const source = part.replace(/\[([!^]?)(\]?[^\]]*)\]|[*?]|[^*?[]+|\[/g, (found, not?: string, set?: string) => {
     if (found === "*") return ".*";
@@ -42,7 +42,7 @@ async function namesIn(directory: string): Promise<readonly string[]> {
   try {
     return await inTurn(join(directory, "."), () => readdir(directory));
   } catch (error) {
-    // What is no directory, or may not be read, holds nothing to glob(3).
+    // Like glob(3), treat a path that is not a readable directory as empty.
     if (["ENOENT", "ENOTDIR", "EACCES", "ELOOP"].includes((error as NodeJS.ErrnoException).code ?? "")) return [];
     throw error;
   }

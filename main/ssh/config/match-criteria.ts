@@ -4,14 +4,14 @@ import type { SystemSshKeyword } from "./resolved-login";
 import type { SettingProblem } from "./setting-problem";
 
 export interface Criterion {
-  /** In small letters. */
+  /** The criterion name, in lower case. */
   readonly name: string;
   readonly isNegated: boolean;
-  /** Null for `all`, `final` and `canonical`, which take none. */
+  /** The criterion's argument. Null for `all`, `final` and `canonical`, which take no argument. */
   readonly value: string | null;
 }
 
-/** What stands behind `Match`, or why ssh would refuse it. */
+/** Parses the criteria after `Match`, or returns the reason that ssh would reject them. */
 export function criteriaOf(rest: string): readonly Criterion[] | SettingProblem {
   const criteria: Criterion[] = [];
   const wrong: SettingProblem = { problem: "ssh/config.match-wrong", facts: { criteria: rest.slice(0, 200) } };
@@ -23,7 +23,7 @@ export function criteriaOf(rest: string): readonly Criterion[] | SettingProblem 
     const name = (isNegated ? found.word.slice(1) : found.word).toLowerCase();
     left = found.rest;
     if (name === "all") {
-      // Alone, or behind one other, as in `final all`.
+      // `all` must appear alone or after a single other criterion, as in `final all`.
       const isLast = left === "" || left.startsWith("#");
       return isLast && criteria.length <= 1 ? [...criteria, { name, isNegated, value: null }] : wrong;
     }
@@ -42,11 +42,14 @@ export interface Candidate {
   readonly hostName: string;
   readonly user: string;
   readonly localUser: string;
-  /** The pass that `final` and `canonical` wait for. */
+  /** True during the final pass over the config, when `final` and `canonical` match. */
   readonly isFinal: boolean;
 }
 
-/** A text names what only ssh itself can decide; everything else in the condition holds then. */
+/**
+ * Evaluates `Match` criteria. Returns a criterion's name if only ssh itself can evaluate it and all the other criteria
+ * match.
+ */
 export function criteriaHold(criteria: readonly Criterion[], candidate: Candidate): boolean | SystemSshKeyword {
   let undecided: SystemSshKeyword | null = null;
   for (const { name, isNegated, value } of criteria) {
@@ -58,7 +61,10 @@ export function criteriaHold(criteria: readonly Criterion[], candidate: Candidat
   return undecided ?? true;
 }
 
-/** Null for what only ssh itself decides: `exec` runs a program of the config's choice, and later versions know more than is known here. */
+/**
+ * Evaluates one criterion. Returns null if only ssh itself can evaluate it: `exec`, which runs an arbitrary program, or
+ * a criterion from a newer version.
+ */
 function criterionHolds(name: string, patterns: readonly string[], candidate: Candidate): boolean | null {
   switch (name) {
     case "host":
@@ -74,7 +80,7 @@ function criterionHolds(name: string, patterns: readonly string[], candidate: Ca
   }
 }
 
-/** Unlike `Host`, `Match` makes no difference between capital and small letters of a host. */
+/** Unlike `Host`, `Match` compares host names case-insensitively. */
 function matchesHost(patterns: readonly string[], name: string): boolean {
   return matchesList(
     patterns.map((pattern) => pattern.toLowerCase()),

@@ -19,7 +19,10 @@ import {
 } from "./ssh-config";
 import { deciding } from "../transport";
 
-/** Every host alias a person could pick, without patterns; one that ssh could not log in to says why. */
+/**
+ * Lists every host alias in the config, excluding wildcard patterns. An alias that ssh could not use includes the
+ * reason.
+ */
 export function listHosts(config: SshConfig): readonly KnownHost[] {
   const aliases = new Set(
     everyBlock(config.blocks)
@@ -29,7 +32,10 @@ export function listHosts(config: SshConfig): readonly KnownHost[] {
   return [...aliases].map((alias) => knownHost(config, alias, { host: alias }));
 }
 
-/** One bad line of a config, or a jump that leads nowhere, is the matter of the hosts it speaks of. */
+/**
+ * Resolves a host for display. A bad config line or jump host is reported as a problem of the affected host only,
+ * instead of being thrown.
+ */
 export function knownHost(config: SshConfig, alias: string, login: Login): KnownHost {
   try {
     const { hostName, user, port } = resolveLogin(config, login);
@@ -41,7 +47,7 @@ export function knownHost(config: SshConfig, alias: string, login: Login): Known
   }
 }
 
-/** What ssh would refuse in a config, in the order in which it stands there, whomever it speaks of. */
+/** Lists all config lines that ssh would reject, in file order, regardless of which hosts they apply to. */
 export function brokenLines({ blocks }: SshConfig): readonly Broken[] {
   const all = everyBlock(blocks);
   const ignored = all.flatMap(({ entries }) =>
@@ -59,15 +65,21 @@ function isIgnored({ unknown }: Broken, ignored: readonly string[]): boolean {
 
 const deepestJump = 8;
 
-/** What OpenSSH would use for this login (`ssh -G`); what the login itself names wins over every config line. Throws SshError. */
+/**
+ * Resolves a login to the settings that OpenSSH would use (`ssh -G`). Fields set on the login override the config.
+ * Throws SshError.
+ */
 export function resolveLogin(config: SshConfig, login: Login): ResolvedLogin {
   return resolveHop(config, login, { below: [writtenAs(login)], isCarried: false });
 }
 
 interface Route {
-  /** The target and the hops whose own jump hosts are being looked up, as they were written. */
+  /** The target and hops that are currently being resolved, as written. Used to detect ProxyJump loops. */
   readonly below: readonly string[];
-  /** Of a list of jump hosts only the first is reached as its own config says; each other one is reached through the one before it. */
+  /**
+   * True for every jump host after the first. It is reached through the previous hop, so its own proxy settings are
+   * ignored.
+   */
   readonly isCarried: boolean;
 }
 
@@ -78,7 +90,8 @@ function resolveHop(config: SshConfig, login: Login, way: Route): ResolvedLogin 
   const user = login.user ?? one("user") ?? desktop.user;
   const hostName = hostNameIn(found, login);
   const port = login.port ?? portOf(one("port") ?? "") ?? 22;
-  // A ProxyCommand that stands before ProxyJump keeps it from counting, also when it says `none`; not so the other way round.
+  // An earlier ProxyCommand disables ProxyJump even if it is `none`. An earlier `ProxyJump none` does not disable
+  // ProxyCommand.
   const firstProxy = [...found.keys()].find((keyword) => keyword === "proxyjump" || keyword === "proxycommand");
   const jump = login.jump ?? (firstProxy === "proxyjump" ? one("proxyjump") : null);
   const isDirect = way.isCarried || jump === null || jump.toLowerCase() === "none";
@@ -131,14 +144,16 @@ function resolveHop(config: SshConfig, login: Login, way: Route): ResolvedLogin 
 }
 
 /**
- * What ssh2 cannot do. `GSSAPIAuthentication yes` alone decides nothing: Debian's own ssh_config says so for every host, also where
- * nobody has a ticket. Neither does `SecurityKeyProvider`, which only tells how a device's key is asked.
+ * Lists the settings that ssh2 does not support. `GSSAPIAuthentication yes` alone does not count, because Debian's
+ * default ssh_config sets it for every host. Nor does `SecurityKeyProvider`, which only selects how a security key is
+ * accessed.
  */
 function needsIn(found: Collected["found"]): readonly (SystemSshNeed | null)[] {
   const one = (keyword: string): string => found.get(keyword)?.[0]?.words[0] ?? "";
   const isGiven = (keyword: string): boolean => !["", "none"].includes(one(keyword).toLowerCase());
   const exchanges = one("kexalgorithms");
-  // A list that begins with +, - or ^ keeps OpenSSH's own, and with them what is known here.
+  // A list that starts with +, - or ^ modifies OpenSSH's defaults, so it still includes algorithms that the built-in
+  // client supports.
   const isPostQuantum = exchanges !== "" && exchanges.split(",").every((name) => /^(?:sntrup|mlkem)\d+/.test(name));
   const methods = one("preferredauthentications").toLowerCase().split(",");
   const isKerberosFirst = methods[0]?.startsWith("gssapi-") === true && isOn(one("gssapiauthentication"));
@@ -153,7 +168,7 @@ function needsIn(found: Collected["found"]): readonly (SystemSshNeed | null)[] {
 
 const builtInMethods: readonly string[] = ["publickey", "keyboard-interactive", "password"];
 
-/** Where the setting stands that asks for it. */
+/** Builds the record of a setting that requires the system ssh client, with its file and line. */
 function needAt(keyword: SystemSshKeyword, found: Collected["found"], hasOtherWays = false): SystemSshNeed | null {
   const at = found.get(keyword.toLowerCase())?.[0]?.at;
   return at === undefined ? null : { kind: "setting", keyword, ...at, hasOtherWays };
@@ -168,10 +183,13 @@ function strictness(value: string | null): ResolvedLogin["strictHostKeyChecking"
 }
 
 const standardTimeoutMs = 10_000;
-/** Timers cannot wait for longer than 24 days, and end at once where they should. */
+/** Caps the timeout, because Node timers longer than about 24 days fire immediately. */
 const longestTimeoutMs = 86_400_000;
 
-/** Without a limit (`none`, `0`) ssh waits for as long as the desktop's network does; here a host that is silent is told of. */
+/**
+ * Parses ConnectTimeout. For `none` or `0`, ssh waits for the system's TCP timeout, but Evenkeel uses a default so that
+ * an unresponsive host is reported.
+ */
 function timeoutMs(value: string | null): number {
   const seconds = secondsOf(value ?? "") ?? 0;
   return seconds === 0 ? standardTimeoutMs : Math.min(seconds * 1000, longestTimeoutMs);
@@ -187,7 +205,10 @@ function writtenAs({ host, user = "", port = 0 }: Login): string {
   return JSON.stringify([host, user, port]);
 }
 
-/** Throws SshError, also where a host is to be reached through itself: ssh would start itself again and again, without end. */
+/**
+ * Resolves the jump hosts of a login. Throws SshError on invalid input, including a host that jumps through itself,
+ * which would make ssh recurse forever.
+ */
 function jumpsOf(
   config: SshConfig,
   value: string,
@@ -210,11 +231,15 @@ type Found = Pick<Setting, "words" | "at">;
 
 interface Collected {
   readonly found: ReadonlyMap<string, readonly Found[]>;
-  /** What in the config only ssh itself can decide; null where all was decided. */
+  /** A setting that only ssh itself can evaluate, or null if there is none. */
   readonly undecided: SystemSshNeed | null;
 }
 
-/** Throws SshError at a line that ssh would refuse. The first value of each keyword wins; IdentityFile and CertificateFile collect all. `Match final` asks for a second pass over the whole config. */
+/**
+ * Collects the settings that apply to a login. The first value of each keyword wins, except that IdentityFile and
+ * CertificateFile accumulate. `Match final` triggers a second pass over the config. Throws SshError at a line that ssh
+ * would reject.
+ */
 function collect(config: SshConfig, login: Login): Collected {
   const found = new Map<string, Found[]>();
   let undecided: SystemSshNeed | null = null;
@@ -223,7 +248,7 @@ function collect(config: SshConfig, login: Login): Collected {
     for (const { condition, at, entries } of selectBlocks(blocks, name)) {
       const hostName = found.get("hostname")?.[0]?.words[0]?.replaceAll("%h", login.host) ?? login.host;
       const user = login.user ?? found.get("user")?.[0]?.words[0] ?? config.desktop.user;
-      // Decided once, where the block begins: what it sets does not undo it.
+      // A block's condition is evaluated once, at its start. Settings inside the block do not affect it.
       const candidate = { original: login.host, hostName, user, localUser: config.desktop.user, isFinal };
       const held = holds(condition, candidate);
       if (typeof held === "string") undecided ??= { kind: "setting", keyword: held, ...at, hasOtherWays: false };
@@ -250,7 +275,7 @@ function collect(config: SshConfig, login: Login): Collected {
   };
   take(config.blocks, false);
   if (asksForFinalPass(config.blocks)) {
-    // The name found in the first pass is settled by then, also where it is the one that was asked for (ssh.c, 9.2).
+    // The host name is fixed after the first pass, even if no HostName was set (see ssh.c in OpenSSH 9.2).
     const at = found.get("hostname")?.[0]?.at ?? { file: "", line: 0 };
     found.set("hostname", [{ words: [hostNameIn(found, login)], at }]);
     take(config.blocks, true);
@@ -272,13 +297,16 @@ function everyBlock(blocks: readonly Block[]): readonly Block[] {
   ]);
 }
 
-/** A text names what only ssh itself can decide; everything else in the condition holds then. */
+/**
+ * Evaluates a block's condition. Returns a criterion's name if only ssh itself can evaluate it and the rest of the
+ * condition matches.
+ */
 function holds(condition: Condition, candidate: Candidate): boolean | SystemSshKeyword {
   switch (condition.kind) {
     case "always":
       return true;
     case "host":
-      // In the final pass `Host` is compared with the name that was found.
+      // In the final pass, `Host` patterns are matched against the resolved host name.
       return matchesList(condition.patterns, candidate.isFinal ? candidate.hostName : candidate.original);
     case "match":
       return criteriaHold(condition.criteria, candidate);

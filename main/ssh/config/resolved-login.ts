@@ -1,66 +1,68 @@
-/** A keyword of the config that asks for what only the system's ssh can do, as ssh_config(5) writes it. */
+/** An ssh_config keyword that only the system ssh client supports, spelled as in ssh_config(5). */
 export type SystemSshKeyword =
   | "ProxyCommand"
   | "CanonicalizeHostname"
-  /** A criterion only ssh itself can decide. */
+  /** A `Match` criterion that only ssh itself can evaluate. */
   | `Match ${string}`
-  /** A key in a smart card. */
+  /** The key is on a smart card. */
   | "PKCS11Provider"
   | "KnownHostsCommand"
-  /** Post-quantum key exchange and no other. */
+  /** Only post-quantum key exchange algorithms are allowed. */
   | "KexAlgorithms"
-  /** Kerberos is to be tried first. */
+  /** Kerberos is the preferred authentication method. */
   | "PreferredAuthentications";
 
-/** Why a login is left to the system's ssh. */
+/** The reason that a login requires the system ssh client. */
 export type SystemSshNeed =
   | {
       readonly kind: "setting";
       readonly keyword: SystemSshKeyword;
       readonly file: string;
-      /** Counted from 1. */
+      /** The line number, starting at 1. */
       readonly line: number;
-      /** It names one way to log in, and there may be others. */
+      /**
+       * True if the setting concerns only one authentication method, so others may still work with the built-in client.
+       */
       readonly hasOtherWays: boolean;
     }
-  /** The key that is needed is a security device's (FIDO): the path of its file, or its name in the agent. */
+  /** The login needs a FIDO security key. `key` is its file path or its name in the agent. */
   | { readonly kind: "security-key"; readonly key: string }
-  /** The host is known by certificates only. */
+  /** The host can be verified only by a host certificate. */
   | { readonly kind: "certificates" }
-  /** The host takes Kerberos, and there is a ticket. */
+  /** The host accepts Kerberos, and this computer has a ticket. */
   | { readonly kind: "ticket" };
 
-/** A login with everything ssh_config says about it, as OpenSSH would use it (`ssh -G`). */
+/** A login with all its ssh_config settings applied, as `ssh -G` would print them. */
 export interface ResolvedLogin {
-  /** What the person wrote: an alias, a name or an address. */
+  /** The host as the user entered it: an alias, a host name or an address. */
   readonly host: string;
   readonly hostName: string;
   readonly port: number;
   readonly user: string;
-  /** Absolute paths, in the order to try. */
+  /** The absolute paths of the identity files, in the order to try them. */
   readonly identityFiles: readonly string[];
-  /** True: the config or the login names them; false: they are OpenSSH's standard names. */
+  /** True if the config or the login specifies the identity files; false if they are OpenSSH's defaults. */
   readonly areIdentitiesNamed: boolean;
-  /** Absolute paths of user certificates; where there are any, those beside the keys are not looked for. */
+  /** The absolute paths of user certificates. If any are set, certificates next to the key files are ignored. */
   readonly certificateFiles: readonly string[];
-  /** True: offer only `identityFiles`, not every key the agent holds. */
+  /** If true, only `identityFiles` are offered, and not every key in the agent. */
   readonly identitiesOnly: boolean;
   /** Path of the agent's socket, or null for none. */
   readonly identityAgent: string | null;
   readonly userKnownHostsFiles: readonly string[];
   readonly globalKnownHostsFiles: readonly string[];
-  /** Lists of keys that no host may show, each a text or a KRL. */
+  /** Files of revoked host keys, each a plain list or a key revocation list (KRL). */
   readonly revokedHostKeysFiles: readonly string[];
-  /** The name the host key is filed under; null: `hostName`, with the port when it is not 22. */
+  /** The name used to look up the host key. If null, `hostName` is used, with the port unless it is 22. */
   readonly hostKeyAlias: string | null;
-  /** `no` in a config is read as `ask`: there is no way to switch the check off. */
+  /** `no` in the config is treated as `ask`, because host key checking cannot be disabled. */
   readonly strictHostKeyChecking: "yes" | "ask" | "accept-new";
   readonly hashKnownHosts: boolean;
-  /** ssh itself would log in by a Kerberos ticket where the host takes one. */
+  /** True if OpenSSH would try Kerberos authentication (`GSSAPIAuthentication yes`). */
   readonly mayUseTicket: boolean;
   readonly connectTimeoutMs: number;
-  /** Hosts to go through, nearest to the desktop first. */
+  /** The jump hosts, starting with the one nearest to this computer. */
   readonly jumps: readonly ResolvedLogin[];
-  /** What of the config, or of a hop's, ssh2 cannot do; null where the built-in client will do. */
+  /** The feature of this host or a jump host that ssh2 does not support, or null if the built-in client can be used. */
   readonly needsSystemSsh: SystemSshNeed | null;
 }

@@ -1,14 +1,20 @@
 import type { NodeAccess } from "../access";
 import type { ResolvedLogin } from "./resolved-login";
 
-/** The logins on the way to a node, `ops@bastion:22 > root@10.0.0.5:22`: the same private address behind two bastions is two servers. */
+/**
+ * The chain of SSH logins to a node, such as `ops@bastion:22 > root@10.0.0.5:22`. The whole chain identifies the node,
+ * because the same private address behind two bastions is two different servers.
+ */
 export interface Route {
   readonly way: string;
-  /** Whether a connection that is open says it; else it is what the next one would be made by. */
+  /** True if the route comes from an open connection. Otherwise it is the route that the next connection would use. */
   readonly isOpen: boolean;
 }
 
-/** A config that was changed since does not move a connection that is open, and what is sent goes over that. */
+/**
+ * Returns a node's route. An open connection takes precedence over the current config, because commands are sent over
+ * that connection.
+ */
 export async function reachedAs(node: NodeAccess, resolve: () => Promise<ResolvedLogin>): Promise<Route> {
   const open = node.login();
   return { way: routeOf(open ?? (await resolve())), isOpen: open !== null };

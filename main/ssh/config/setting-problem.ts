@@ -3,13 +3,13 @@ import { visible } from "../../../contract/logic/visible";
 import type { ConfigLine } from "./config-line";
 import { hopsOf, portOf } from "./jump-hops";
 
-/** Why ssh would refuse a line; `problem` is a code of the catalogue, filled with `facts`. */
+/** The reason that ssh would reject a line. `problem` is a message code and `facts` holds its parameters. */
 export interface SettingProblem {
   readonly problem: string;
   readonly facts: Readonly<Record<string, Fact>>;
 }
 
-/** Whether a keyword's words are what it takes; every list of them ends there. */
+/** Returns true if a keyword's arguments are valid, with no extra arguments. */
 type Takes = (words: readonly string[]) => boolean;
 
 const only =
@@ -21,13 +21,13 @@ const flag = "yes no true false";
 const text = only((word) => word !== "");
 const whole = only((word) => /^\+?\d+$/.test(word) && Number(word) < 2 ** 31);
 const time = only((word) => word === "none" || secondsOf(word) !== null);
-/** Several words, none of them empty; `none` stands alone. */
+/** Accepts a list of non-empty arguments. `none` is valid only on its own. */
 const names: Takes = (words) =>
   words.every((word) => word !== "") && (words.length === 1 || !words.some((word) => word.toLowerCase() === "none"));
-/** What is for ssh alone to judge, such as names of algorithms, which each version has others of. */
+/** Accepts anything. Used for values that only ssh can validate, such as algorithm names, which vary by version. */
 const any: Takes = () => true;
 
-/** All keywords of OpenSSH up to 10.5 and of what distributions add to it, by what they take. */
+/** The validator for each keyword of OpenSSH up to 10.5, including those that distributions add. */
 const takes = new Map<string, Takes>(
   (
     [
@@ -69,7 +69,8 @@ const takes = new Map<string, Takes>(
           "obscurekeystroketiming refuseconnection versionaddendum warnweakcrypto",
         any,
       ],
-      // Given up, passed over, or added by a distribution: ssh itself takes them there and nobody here asks for them.
+      // Keywords that are obsolete, ignored or added by a distribution. ssh accepts them, and Evenkeel does not use
+      // them.
       [
         "protocol cipher fallbacktorsh globalknownhostsfile2 rhostsauthentication userknownhostsfile2 useroaming usersh " +
           "useprivilegedport afstokenpassing kerberosauthentication kerberostgtpassing rsaauthentication " +
@@ -82,7 +83,7 @@ const takes = new Map<string, Takes>(
   ).flatMap(([keywords, check]) => keywords.split(" ").map((keyword) => [keyword, check] as const)),
 );
 
-/** Pure. What ssh would say of a line of its config; null where it takes it. */
+/** Returns the reason that ssh would reject a config line, or null if the line is valid. */
 export function settingProblem({ keyword, rest, words }: ConfigLine): SettingProblem | null {
   const shown = visible(keyword.slice(0, 60));
   if (keyword.startsWith("\ufeff")) return { problem: "ssh/config.byte-order-mark", facts: {} };
@@ -99,7 +100,7 @@ export function settingProblem({ keyword, rest, words }: ConfigLine): SettingPro
 
 const units: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400, w: 604_800 };
 
-/** `90`, `1m30s`, `2h`; null for what is no time to ssh. */
+/** Parses an ssh time value such as `90`, `1m30s` or `2h` into seconds. Returns null if it is invalid. */
 export function secondsOf(word: string): number | null {
   if (!/^(?:\d+[smhdw])*\d+[smhdw]?$/i.test(word)) return null;
   const seconds = [...word.matchAll(/(\d+)([a-z]?)/gi)].reduce(

@@ -6,20 +6,20 @@ import { filesLike } from "./file-pattern";
 import { criteriaOf, type Criterion } from "./match-criteria";
 import { settingProblem, type SettingProblem } from "./setting-problem";
 
-/** The desktop as ssh_config sees it. */
+/** The properties of the local computer that ssh_config can refer to. */
 export interface Desktop {
   readonly homeDirectory: string;
   readonly user: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** The lines of the user's config and then the system's, in the order in which OpenSSH reads them. */
+/** The blocks of the user's config followed by those of the system config, in the order that OpenSSH reads them. */
 export interface SshConfig {
   readonly blocks: readonly Block[];
   readonly desktop: Desktop;
 }
 
-/** Where something stands; lines are counted from 1. */
+/** A location in a config file. Line numbers start at 1. */
 export interface Place {
   readonly file: string;
   readonly line: number;
@@ -27,7 +27,7 @@ export interface Place {
 
 export interface Block {
   readonly condition: Condition;
-  /** Where it begins. */
+  /** The location of the block's first line. */
   readonly at: Place;
   readonly entries: readonly Entry[];
 }
@@ -36,7 +36,10 @@ export type Condition =
   | { readonly kind: "host"; readonly patterns: readonly string[] }
   | { readonly kind: "match"; readonly criteria: readonly Criterion[] };
 
-/** An Include inside a block counts only where that block does; the blocks it opens end with it. */
+/**
+ * An entry of a block. An Include applies only if its enclosing block does, and any blocks that it opens end with the
+ * included file.
+ */
 export type Entry = Setting | Included | Broken;
 export interface Setting {
   readonly kind: "setting";
@@ -48,12 +51,15 @@ interface Included {
   readonly kind: "include";
   readonly blocks: readonly Block[];
 }
-/** What ssh refuses to go on after, for every host. Here it stands in the way of those it may speak of, and of no others. */
+/**
+ * An invalid line or file. OpenSSH would then fail for every host; Evenkeel fails only for the hosts that the entry
+ * could apply to.
+ */
 export interface Broken extends SettingProblem {
   readonly kind: "broken";
-  /** The keyword where nobody knows it: `IgnoreUnknown` may say to pass over it. */
+  /** The keyword, if the problem is that it is unknown. `IgnoreUnknown` may suppress that problem. */
   readonly unknown: string | null;
-  /** `line`: null where the whole file is meant. */
+  /** The location of the problem. `line` is null if it concerns the whole file. */
   readonly at: { readonly file: string; readonly line: number | null };
 }
 
@@ -61,16 +67,22 @@ const systemConfig = "/etc/ssh/ssh_config";
 const deepestInclude = 16;
 const mostBytes = 16 * 2 ** 20;
 
-/** The files a login is resolved from, in the order in which they count. With a file of one's own choice OpenSSH leaves the system's out (`ssh -F`). */
+/**
+ * Lists the config files in order of precedence. As with `ssh -F`, the system config is omitted if a custom file is
+ * given.
+ */
 export function configFiles(path: string | null, desktop: Desktop): readonly string[] {
   return path === null ? [join(desktop.homeDirectory, ".ssh", "config"), systemConfig] : [path];
 }
 
-/** Reads ssh_config files with what they include. Never rejects: what cannot be read or understood stands where it would have counted. */
+/**
+ * Reads the ssh_config files and their includes. Never rejects: an unreadable file or invalid line becomes an error
+ * entry at its position.
+ */
 export async function readSshConfig(path: string | null, desktop: Desktop): Promise<SshConfig> {
   const blocks: Block[] = [];
   for (const file of configFiles(path, desktop)) {
-    // ssh looks at the rights of its standard files and of what is included, not at those of a file of one's own choice.
+    // Like ssh, check the permissions of the default user config and included files, but not of a custom config file.
     const from = { desktop, depth: 0, isOwned: path === null && file !== systemConfig };
     try {
       blocks.push(...(await readBlocks(file, from)));
@@ -82,7 +94,10 @@ export async function readSshConfig(path: string | null, desktop: Desktop): Prom
   return { blocks, desktop };
 }
 
-/** Ends the reading of a file and of all that led to it: a file that includes itself twice would else be read 65,536 times. */
+/**
+ * Aborts reading a file and all files that include it. Otherwise a file that includes itself twice would be read 65,536
+ * times.
+ */
 class TooDeep extends Error {
   constructor(readonly at: Place) {
     super("ssh/config.include-deep");
@@ -92,11 +107,14 @@ class TooDeep extends Error {
 interface From {
   readonly desktop: Desktop;
   readonly depth: number;
-  /** Nobody but its owner or root may be able to write it. */
+  /** If true, the file must not be writable by anyone except its owner or root. */
   readonly isOwned: boolean;
 }
 
-/** What each file without an Include said last: every login reads the config, and that of a thousand hosts is long. */
+/**
+ * Caches the parsed blocks of each file that has no Include, because every login reads the config and it may list
+ * thousands of hosts.
+ */
 const lastRead = new Map<string, { readonly text: string; readonly blocks: readonly Block[] }>();
 
 async function readBlocks(file: string, from: From): Promise<readonly Block[]> {
@@ -125,25 +143,25 @@ async function blocksIn(text: string, file: string, from: From): Promise<readonl
     else if (keyword === "host") begin({ kind: "host", patterns: words ?? [] }, at);
     else if (keyword === "match") {
       const criteria = criteriaOf(rest);
-      // Whom it would have spoken of nobody can tell.
+      // An invalid `Match` could apply to any host, so the error applies to all of them.
       if ("problem" in criteria) begin({ kind: "always" }, at, [broken(at, criteria.problem, criteria.facts)]);
       else begin({ kind: "match", criteria }, at);
     } else if (keyword === "include")
       current.entries.push({ kind: "include", blocks: await readIncluded(words ?? [], at, from) });
-    // ssh keeps `none` as if nothing had been said, and a later line counts.
+    // ssh treats `ConnectTimeout none` as unset, so a later line can still set it.
     else if (keyword !== "connecttimeout" || words?.[0] !== "none")
       current.entries.push({ kind: "setting", keyword: sameAs[keyword] ?? keyword, words: valueOf(line), at });
   }
   return blocks;
 }
 
-/** Older names. */
+/** Maps legacy keywords to their current names. */
 const sameAs: Readonly<Partial<Record<string, string>>> = {
   identityfile2: "identityfile",
   smartcarddevice: "pkcs11provider",
 };
 
-/** A command is the rest of its line, quotation marks, `#` and all. */
+/** Returns a setting's arguments. A command is the whole rest of the line, including quotes and `#`. */
 function valueOf({ keyword, rest, words }: ConfigLine): readonly string[] {
   return /command$|^proxyjump$/.test(keyword) ? [rest.replace(/^[ \t=]+/, "")] : (words ?? []);
 }
@@ -165,7 +183,7 @@ async function readIncluded(patterns: readonly string[], at: Place, from: From):
   const blocks: Block[] = [];
   for (const pattern of patterns) {
     const expanded = expandHome(pattern, from.desktop);
-    // ssh_config(5): relative names are below ~/.ssh in a user's file, below /etc/ssh in the system's.
+    // Per ssh_config(5), a relative path is resolved against ~/.ssh in a user config and /etc/ssh in the system config.
     const base = at.file === systemConfig ? dirname(systemConfig) : join(from.desktop.homeDirectory, ".ssh");
     const absolute = isAbsolute(expanded) ? expanded : join(base, expanded);
     const inside = { ...from, depth: from.depth + 1, isOwned: true };
@@ -174,7 +192,7 @@ async function readIncluded(patterns: readonly string[], at: Place, from: From):
   return blocks;
 }
 
-/** A file that is not there holds nothing; another that cannot be had is told. */
+/** Reads a config file. A missing file is treated as empty; any other failure returns an error entry. */
 async function textOf(file: string, isOwned: boolean): Promise<string | Broken> {
   const whole = { file, line: null };
   try {
@@ -192,7 +210,10 @@ async function textOf(file: string, isOwned: boolean): Promise<string | Broken> 
   }
 }
 
-/** `problem` is a code of the catalogue, filled with `facts`, or what the system said. */
+/**
+ * Creates the error for an invalid config. `problem` is either a message code with the parameters `facts`, or a system
+ * error text.
+ */
 export function refused({ file, line }: Broken["at"], problem: string, facts: SettingProblem["facts"] = {}): SshError {
   return new SshError("config-unreadable", "", { where: line === null ? file : `${file}:${line}`, problem, ...facts });
 }

@@ -1,7 +1,10 @@
 import type { Prompter } from "../prompter";
 import type { ResolvedLogin } from "../config/resolved-login";
 
-/** What the known_hosts files and the person say of a key a server presented. Only `match` may pass. */
+/**
+ * The result of checking a server's host key against known_hosts and, if needed, the user. Only `match` allows the
+ * connection.
+ */
 export type HostKeyVerdict =
   | { readonly kind: "match" }
   | { readonly kind: "unknown"; readonly fingerprint: string; readonly keyType: string }
@@ -14,13 +17,21 @@ export type HostKeyVerdict =
       readonly where: string;
     }
   | { readonly kind: "revoked"; readonly fingerprint: string; readonly where: string }
-  /** The host is known by its certificate authority only, and this side cannot read host certificates. */
+  /**
+   * known_hosts has only a certificate authority for this host, and the built-in client does not support host
+   * certificates.
+   */
   | { readonly kind: "certificate-needed"; readonly where: string }
   | { readonly kind: "unreadable"; readonly file: string; readonly problem: string };
 
 export interface HostKeyCheck {
-  /** Host key algorithms to offer, those of keys already known first, so that a known host never looks new. Throws SshError. */
+  /**
+   * Returns the host key algorithms to offer. Those of known keys come first, so that a known host does not appear to
+   * be new. Throws SshError.
+   */
   offerOrder(login: ResolvedLogin): Promise<readonly string[]>;
-  /** Judges a key in SSH wire form; asks the person about an unknown one where the login's config says so. */
+  /**
+   * Verifies a host key in SSH wire format. Prompts the user about an unknown key if StrictHostKeyChecking allows it.
+   */
   verify(login: ResolvedLogin, key: Buffer, prompter: Prompter): Promise<HostKeyVerdict>;
 }

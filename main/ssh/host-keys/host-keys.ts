@@ -6,7 +6,7 @@ import { fingerprintOf, keyTypeOf } from "../keys/public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError } from "../ssh-error";
 
-/** Host key algorithms of each key type, in the order of preference; those this side can verify. */
+/** The supported host key algorithms for each key type, in order of preference. */
 const algorithmsOf: Readonly<Record<string, readonly string[]>> = {
   "ssh-ed25519": ["ssh-ed25519"],
   "ecdsa-sha2-nistp256": ["ecdsa-sha2-nistp256"],
@@ -15,7 +15,10 @@ const algorithmsOf: Readonly<Record<string, readonly string[]>> = {
   "ssh-rsa": ["rsa-sha2-512", "rsa-sha2-256"],
 };
 
-/** The check OpenSSH makes, with the person asked about a host that is new and nobody asked about one that changed. */
+/**
+ * Checks host keys as OpenSSH does. The user is prompted about a new host, and a changed key is rejected without a
+ * prompt.
+ */
 export const hostKeyCheck: HostKeyCheck = {
   async offerOrder(login) {
     const known = new Set((await offeredLines(login)).map((line) => line.keyType));
@@ -37,15 +40,18 @@ export const hostKeyCheck: HostKeyCheck = {
   },
 };
 
-/** Those of each type, in the order in which types are offered for a host nothing is known of. */
+/** The host key algorithms grouped by key type, in the order offered to an unknown host. */
 export const hostKeyAlgorithms: readonly (readonly string[])[] = Object.values(algorithmsOf);
 
-/** The plain lines of the host itself. Throws SshError where a file cannot be read. */
+/**
+ * Returns the host's own known_hosts lines, excluding @revoked and @cert-authority lines. Throws SshError if a file
+ * cannot be read.
+ */
 export async function knownKeysOf(login: ResolvedLogin): Promise<readonly KnownHostLine[]> {
   return (await readableLines(login)).own.filter((line) => line.marker === "plain");
 }
 
-/** Throws SshError where a file cannot be read. */
+/** Returns true if a host key has been revoked. Throws SshError if a file cannot be read. */
 export async function isRevoked(login: ResolvedLogin, key: Buffer): Promise<boolean> {
   const isListed = (await orUnusable(login, () => revokedIn(login.revokedHostKeysFiles, key))) !== null;
   return isListed || judge(await readableLines(login), key).kind === "revoked";
@@ -76,16 +82,19 @@ function fileOf(error: unknown, login: ResolvedLogin): string {
 }
 
 interface HostLines {
-  /** Those that name the host as it is filed. */
+  /** The lines that match the host's full known_hosts name. */
   readonly own: readonly KnownHostLine[];
-  /** Those that name it without its port, where it has one of its own and no alias. */
+  /**
+   * The lines that match the host name without its port. Used only if the port is not 22 and there is no HostKeyAlias.
+   */
   readonly portless: readonly KnownHostLine[];
 }
 
 /**
- * Pure. Any plain line with this key lets it pass, for a host unknown on its own port also one without the port, as in OpenSSH; a revoked
- * line anywhere overrules all; a host known by other keys only has changed, also when the key is of a type not seen before: a new type is
- * what an attacker without the old key would show.
+ * Checks a key against the host's known_hosts lines. A revoked line overrides everything. Any matching plain line
+ * accepts the key; as in OpenSSH, lines without the port count if the host has none with it. If only other keys are
+ * known, the key counts as changed even if its type is new, because an attacker without the old key would present a new
+ * type.
  */
 function judge({ own, portless }: HostLines, key: Buffer): HostKeyVerdict {
   const presented = key.toString("base64");
@@ -126,7 +135,7 @@ async function admit(
   const file = login.userKnownHostsFiles[0];
   if (file === undefined) return verdict;
   await addKnownHost(file, hostKeyNameOf(login), verdict.keyType, key.toString("base64"), login.hashKnownHosts);
-  // What counts is what the next connection will read.
+  // Verify against the file again, because that is what the next connection will read.
   return judge(await linesOf(login), key);
 }
 
@@ -140,7 +149,7 @@ async function linesOf(login: ResolvedLogin): Promise<HostLines> {
   };
 }
 
-/** The name under which OpenSSH files the key of this host. */
+/** Returns the name under which OpenSSH stores this host's key in known_hosts. */
 export function hostKeyNameOf(login: Pick<ResolvedLogin, "hostKeyAlias" | "hostName" | "port">): string {
   return login.hostKeyAlias?.toLowerCase() ?? filedName(login.hostName, login.port);
 }

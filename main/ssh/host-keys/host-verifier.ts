@@ -3,12 +3,16 @@ import type { HostKeyCheck, HostKeyVerdict } from "./host-key-check";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { problemOf, SshError } from "../ssh-error";
 
-/** Returns nothing, always: ssh2 takes whatever a verifier returns for its answer, a promise too. */
+/**
+ * A host key verifier for ssh2. It must return undefined, because ssh2 treats any return value, even a promise, as the
+ * result.
+ */
 export type HostVerifier = (key: Buffer, answer: (accepted: boolean) => void) => undefined;
 
 /**
- * ssh2 accepts a key unless its verifier yields exactly `false`, so this yields exactly `true` on a proven match and exactly
- * `false` on everything else. It is asked again at every rekey; a key proven once on this connection is not asked about again.
+ * Creates a verifier that passes exactly `true` for a verified key and exactly `false` otherwise, because ssh2 accepts
+ * any result except `false`. ssh2 calls it again at every rekey, where the key is only compared with the one already
+ * verified.
  */
 export function createHostVerifier(
   hop: ResolvedLogin,
@@ -27,7 +31,7 @@ export function createHostVerifier(
       }
       refuse(refusalOf(hop, verdict));
     } catch (error) {
-      // A verdict that is none, or a check that failed: what was not proven is refused.
+      // Fail closed: reject the key if the check throws or returns an invalid verdict.
       refuse(new SshError("host-key-unchecked", hop.host, { problem: problemOf(error) }, error));
     }
     return false;

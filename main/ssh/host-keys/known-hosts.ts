@@ -5,10 +5,10 @@ import { dirname } from "node:path";
 import { bytesOf } from "../../files/plain-file";
 import { keyTypeOf, readPublicKey } from "../keys/public-key";
 
-/** One line that names hosts and a key. */
+/** One line of a known_hosts file, with its host names and key. */
 export interface KnownHostLine {
   readonly marker: "plain" | "revoked" | "cert-authority";
-  /** The first field as written: a comma list of patterns, or one hashed name. */
+  /** The raw first field: a comma-separated list of patterns, or one hashed name. */
   readonly names: string;
   readonly keyType: string;
   /** The key in base64. */
@@ -18,8 +18,8 @@ export interface KnownHostLine {
 }
 
 /**
- * Reads a known_hosts text as OpenSSH does. Comments, lines of formats it does not know and broken ones are passed over; a host
- * that is named only there is simply not known.
+ * Parses known_hosts text as OpenSSH does. Comments, unknown formats and malformed lines are skipped, so a host listed
+ * only on such a line is unknown. For example:
  * ```
  * db-1,10.0.0.5 ssh-ed25519 AAAAC3Nz… comment
  * [db-1]:2222 ecdsa-sha2-nistp256 AAAAE2Vj…
@@ -46,7 +46,10 @@ interface Fields extends Pick<KnownHostLine, "marker" | "names"> {
   readonly base64: string;
 }
 
-/** Only spaces and tabs part the fields: the carriage return of a Windows line belongs to its last field, which may bear it. */
+/**
+ * Splits a line into fields at spaces and tabs only. The carriage return of a Windows line ending stays in the last
+ * field, where it is tolerated.
+ */
 function fieldsOf(raw: string): Fields | null {
   const marked = markedLine(raw.replace(/^[ \t]+/, ""));
   if (marked === null) return null;
@@ -60,7 +63,10 @@ const markers: Readonly<Record<string, KnownHostLine["marker"]>> = {
   "@revoked": "revoked",
 };
 
-/** At most one marker, ended by a space, or by a tab where the line has no space. Anything else makes the whole line void. */
+/**
+ * Splits off the line's marker, if any. A marker ends at a space, or at a tab if the line has no spaces. An unknown or
+ * second marker invalidates the line.
+ */
 function markedLine(line: string): { readonly marker: KnownHostLine["marker"]; readonly rest: string } | null {
   if (!line.startsWith("@")) return { marker: "plain", rest: line };
   const space = line.indexOf(" ");
@@ -70,16 +76,16 @@ function markedLine(line: string): { readonly marker: KnownHostLine["marker"]; r
   return marker === undefined || rest.startsWith("@") ? null : { marker, rest };
 }
 
-/** The name a host's key is filed under: the bare name for port 22, else `[name]:port`; always lower case. */
+/** Returns a host's name in known_hosts, in lower case: the bare name for port 22, otherwise `[name]:port`. */
 export function filedName(host: string, port: number): string {
   const name = host.toLowerCase();
   return port === 22 ? name : `[${name}]:${port}`;
 }
 
-/** OpenSSH gives up a whole list at a pattern that does not fit its buffer. */
+/** OpenSSH treats a whole pattern list as not matching if one pattern is longer than this. */
 const longestPattern = 1022;
 
-/** Whether a line speaks of the host filed under `name`. A negated pattern that matches rules the whole line out. */
+/** Returns true if a line applies to the host `name`. A matching negated pattern excludes the whole line. */
 export function namesHost(line: Pick<KnownHostLine, "names">, name: string): boolean {
   if (line.names.startsWith("|")) return matchesHashed(line.names, name);
   let matched = false;
@@ -96,7 +102,8 @@ export function namesHost(line: Pick<KnownHostLine, "names">, name: string): boo
 
 const saltBytes = 20;
 
-// |1|<base64 salt>|<base64 HMAC-SHA1 of the name, keyed with the salt>; one name, and nothing after it
+// Matches a hashed host name, which has the form `|1|<base64 salt>|<base64 HMAC-SHA1 of the name, keyed with the salt>`
+// and holds exactly one name.
 function matchesHashed(hashed: string, name: string): boolean {
   const salt = Buffer.from(/^\|1\|([^|]+)\|/.exec(hashed)?.[1] ?? "", "base64");
   return salt.length === saltBytes && hashedName(name, salt) === hashed;
@@ -106,7 +113,7 @@ function hashedName(name: string, salt: Buffer): string {
   return `|1|${salt.toString("base64")}|${createHmac("sha1", salt).update(name).digest("base64")}`;
 }
 
-/** `*` and `?` as in ssh_config; linear in time, whatever the pattern. */
+/** Matches a pattern with the ssh_config wildcards `*` and `?`, without exponential backtracking. */
 export function matchesPattern(pattern: string, text: string): boolean {
   let at = 0;
   let from = 0;
@@ -130,7 +137,10 @@ export function matchesPattern(pattern: string, text: string): boolean {
   return at === pattern.length;
 }
 
-/** Reads known_hosts files; one that does not exist holds nothing, any other failure is the caller's to refuse on. */
+/**
+ * Reads known_hosts files. A missing file is treated as empty; any other error is thrown so that the caller can refuse
+ * the connection.
+ */
 export async function readKnownHosts(files: readonly string[]): Promise<readonly KnownHostLine[]> {
   const lists = await Promise.all(files.map(async (file) => parseKnownHosts(await textOf(file), file)));
   return lists.flat();
@@ -138,7 +148,7 @@ export async function readKnownHosts(files: readonly string[]): Promise<readonly
 
 const mostBytes = 64 * 2 ** 20;
 
-/** Names are bytes to OpenSSH; read as Latin-1, a byte that is no UTF-8 stays what it is. */
+/** Reads a file as Latin-1, because OpenSSH treats names as bytes and this preserves bytes that are not valid UTF-8. */
 async function textOf(file: string): Promise<string> {
   try {
     return (await bytesOf(file, mostBytes)).toString("latin1");
@@ -148,7 +158,10 @@ async function textOf(file: string): Promise<string> {
   }
 }
 
-/** Writers of one file wait for one another here; other programs are met by appending, and by looking again before a rename. */
+/**
+ * Serializes this process's writes to each file. Conflicts with other programs are avoided by appending, and by
+ * rereading the file before a rename.
+ */
 const writing = new Map<string, Promise<unknown>>();
 
 function inTurn<T>(file: string, work: () => Promise<T>): Promise<T> {
@@ -160,8 +173,8 @@ function inTurn<T>(file: string, work: () => Promise<T>): Promise<T> {
 }
 
 /**
- * Adds one line at the end and makes sure it is on the disk. Foreign lines are never rewritten: appending is atomic where
- * two programs add at once, and a file without a final newline gets one first.
+ * Appends one line and syncs it to disk. Existing lines are never rewritten, so concurrent appends by other programs
+ * are safe. A missing final newline is added first.
  */
 export function addKnownHost(file: string, name: string, keyType: string, key: string, hashed: boolean): Promise<void> {
   return inTurn(file, async () => {
@@ -171,7 +184,8 @@ export function addKnownHost(file: string, name: string, keyType: string, key: s
     try {
       const line = `${hashed ? hashedName(name, randomBytes(saltBytes)) : name} ${keyType} ${key}\n`;
       const bytes = Buffer.from(before === "" || before.endsWith("\n") ? line : `\n${line}`);
-      // One write, so that two programs cannot interleave; a full disk may take a part of it and says so only by the count.
+      // Use a single write so that it cannot interleave with another program's. On a full disk, only the byte count
+      // reveals a partial write.
       const { bytesWritten } = await handle.write(bytes);
       if (bytesWritten < bytes.length) throw new Error("ssh/disk-took-part");
       await handle.sync();
@@ -181,12 +195,13 @@ export function addKnownHost(file: string, name: string, keyType: string, key: s
   });
 }
 
-/** Tries before giving up on a file that other programs keep writing. */
+/** The number of attempts to rewrite a file that other programs keep changing. */
 const rewriteAttempts = 5;
 
 /**
- * Takes out the plain lines that name this host, as `ssh-keygen -R` does: a line with several names goes whole, also one with a broken
- * key; all others stay byte for byte, and the file as it was is kept beside it as `<file>.old`. Gives the numbers of the lines taken out.
+ * Removes the plain lines for a host, like `ssh-keygen -R`, and returns their line numbers. A line is removed whole
+ * even if it lists several hosts or has a malformed key. All other lines are preserved byte for byte, and the original
+ * file is saved as `<file>.old`.
  */
 export function removeKnownHost(file: string, name: string): Promise<readonly number[]> {
   return inTurn(file, async () => {
@@ -207,7 +222,9 @@ function isPlainLineOf(raw: string, name: string): boolean {
   return fields !== null && fields.marker === "plain" && namesHost(fields, name);
 }
 
-/** False when the file is no longer what was read: another program added to it, and its line must not be lost. */
+/**
+ * Replaces the file's content. Returns false without replacing it if another program has changed it since it was read.
+ */
 async function rewrite(file: string, before: string, after: string): Promise<boolean> {
   const target = await realpath(file);
   const { mode } = await stat(target);

@@ -7,8 +7,9 @@ import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError } from "../ssh-error";
 
 /**
- * The host keys a server shows, one of each type it has, in SSH wire form. No login is tried: every key of the target itself is refused as
- * soon as it is seen. The hops before it are checked and logged in to as always. Throws SshError where the server is not reached.
+ * Fetches a server's host keys, one per key type, in SSH wire format. No login is attempted on the target, because each
+ * key is rejected as soon as it is received. Jump hosts are verified and logged in to as usual. Throws SshError if the
+ * server is unreachable.
  */
 export async function readPresentedKeys(
   login: ResolvedLogin,

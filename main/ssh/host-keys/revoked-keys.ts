@@ -10,7 +10,7 @@ const mostBytes = 64 * 2 ** 20;
 const krlBeginning = Buffer.from("SSHKRL\n\0", "latin1");
 const answerMs = 10_000;
 
-/** A list of revoked keys that cannot be read or understood: no key is good then, as to ssh. */
+/** Thrown if a revoked keys file cannot be read or parsed. As in OpenSSH, all host keys are then rejected. */
 class ListUnusable extends Error {
   constructor(
     readonly path: string,
@@ -20,7 +20,10 @@ class ListUnusable extends Error {
   }
 }
 
-/** The first of these files (`RevokedHostKeys`) that revokes a host's plain key; null where none does. Rejects where one cannot be used. */
+/**
+ * Returns the first `RevokedHostKeys` file that revokes a host key, or null if none does. Rejects if a file cannot be
+ * read or parsed.
+ */
 export async function revokedIn(files: readonly string[], key: Buffer): Promise<string | null> {
   for (const file of files) {
     const bytes = await bytesOf(file, mostBytes).catch((error: unknown) => {
@@ -33,6 +36,7 @@ export async function revokedIn(files: readonly string[], key: Buffer): Promise<
 }
 
 /**
+ * Returns true if a plain-text revocation list contains the key. For example:
  * ```
  * # retired 2026
  * ssh-ed25519 AAAAC3Nz… comment
@@ -51,7 +55,10 @@ function isListed(text: string, file: string, key: Buffer): boolean {
   return false;
 }
 
-/** A KRL names keys in five ways and may grow more; OpenSSH's own tool reads it. */
+/**
+ * Checks a binary key revocation list (KRL) with ssh-keygen, because the format can identify keys in five ways and may
+ * gain more.
+ */
 async function isInKrl(file: string, key: Buffer): Promise<boolean> {
   const directory = await mkdtemp(join(tmpdir(), "evenkeel-krl-"));
   try {
@@ -62,7 +69,7 @@ async function isInKrl(file: string, key: Buffer): Promise<boolean> {
         resolve(`${error === null ? "" : String(error.code)} ${stdout}${stderr}`.trim()),
       ),
     );
-    // /tmp/…/key.pub: ok        1 /tmp/…/key.pub: REVOKED
+    // ssh-keygen prints `/tmp/…/key.pub: ok`, or exits with 1 and prints `/tmp/…/key.pub: REVOKED`.
     if (/^\/.*: ok$/.test(said) || /^[A-Za-z]:\\.*: ok$/.test(said)) return false;
     if (/^1 .*: REVOKED$/.test(said)) return true;
     throw new ListUnusable(file, said.startsWith("ENOENT") ? "ssh/revoked.no-ssh-keygen" : said);

@@ -9,19 +9,19 @@ const signRequest = 13;
 const signResponse = 14;
 const rsaSha256 = 2;
 const rsaSha512 = 4;
-/** OpenSSH's own limit of a message. */
+/** OpenSSH's maximum agent message size. */
 const mostBytes = 262_144;
 const listMs = 5_000;
-/** A key may wait for a person to confirm its use or to touch a device. */
+/** Signing may wait for the user to confirm it or to touch a security key. */
 const signMs = 60_000;
 
 export interface AgentKey {
-  /** SSH wire form of a public key or a certificate. */
+  /** The public key or certificate, in SSH wire format. */
   readonly blob: Buffer;
   readonly comment: string;
 }
 
-/** The keys an agent holds. Rejects where no agent answers on that socket. */
+/** Lists the keys in an SSH agent. Rejects if no agent responds on the socket. */
 export async function listAgentKeys(socketPath: string): Promise<readonly AgentKey[]> {
   const answer = await ask(socketPath, Buffer.from([requestIdentities]), listMs);
   const reader = new WireReader(answer);
@@ -33,7 +33,10 @@ export async function listAgentKeys(socketPath: string): Promise<readonly AgentK
   return keys;
 }
 
-/** The signature's bytes without the algorithm's name. Rejects where the agent refuses (locked, not confirmed). */
+/**
+ * Signs data with the agent and returns the raw signature, without the algorithm name. Rejects if the agent refuses,
+ * for example because it is locked or the user did not confirm.
+ */
 export async function signByAgent(
   socketPath: string,
   blob: Buffer,
@@ -49,9 +52,10 @@ export async function signByAgent(
   return Buffer.from(signature.string());
 }
 
-/** One question on a connection of its own. */
+/** Sends one request to the agent on a new connection. */
 async function ask(socketPath: string, message: Buffer, limitMs: number): Promise<Buffer> {
-  // Connecting looks the path up in this thread, which would stand still for as long as a mount hangs.
+  // Check the path asynchronously first, because `connect` resolves it on the main thread and would block on a hung
+  // mount.
   if (process.platform !== "win32") await inTurn(socketPath, () => stat(socketPath));
   return new Promise((resolve, reject) => {
     const socket = connect(socketPath);

@@ -8,12 +8,18 @@ export interface Argon2Cost {
   readonly lanes: number;
 }
 
-/** The library's one file, and after it the one question. A thread made from text needs no file of its own beside the bundle. */
+/**
+ * The worker's source: the library followed by one call. An inline script avoids shipping a separate worker file with
+ * the bundle.
+ */
 const program = `${library}
 const { parentPort, workerData } = require("node:worker_threads");
 module.exports[workerData.kind]({ ...workerData.options, outputType: "binary" }).then((key) => parentPort.postMessage(key));`;
 
-/** Argon2 1.3 in a thread of its own: it is made to take long, and cannot be stopped half way to let others have their turn. */
+/**
+ * Derives a key with Argon2 1.3 in a worker thread, because Argon2 is deliberately slow and cannot yield to the event
+ * loop.
+ */
 export function argon2Key(passphrase: Buffer, salt: Buffer, length: number, cost: Argon2Cost): Promise<Buffer> {
   const options = {
     password: new Uint8Array(passphrase),

@@ -3,8 +3,8 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { hash as bcryptBlock, HASHSIZE as blockBytes } from "bcrypt-pbkdf";
 
 /**
- * The key that OpenSSH draws from a passphrase (bcrypt_pbkdf). One block of bcrypt is about ten milliseconds of computing and a key takes
- * dozens to hundreds of them, so everything else gets its turn between two blocks.
+ * Derives a key from a passphrase with OpenSSH's bcrypt_pbkdf. Yields to the event loop between blocks, because each
+ * takes about 10 ms and a key needs up to hundreds.
  */
 export async function bcryptKey(passphrase: Buffer, salt: Buffer, rounds: number, length: number): Promise<Buffer> {
   const secret = sha512(passphrase);
@@ -19,7 +19,7 @@ export async function bcryptKey(passphrase: Buffer, salt: Buffer, rounds: number
       hash = await blockOf(secret, sha512(hash));
       for (let at = 0; at < sum.length; at += 1) sum[at] = (sum[at] ?? 0) ^ (hash[at] ?? 0);
     }
-    // A block is not laid down whole: its bytes are strewn over the key, one in every `blocks`.
+    // The output blocks are interleaved: each contributes one byte in every `blocks` bytes of the key.
     for (const [at, byte] of sum.entries()) if (at * blocks + block < length) key[at * blocks + block] = byte;
     sum.fill(0);
   }

@@ -8,26 +8,26 @@ import { isDeviceType } from "./security-keys";
 import { SshError } from "../ssh-error";
 import { readUserCertificate, type UserCertificate } from "./user-certificate";
 
-/** Opens a key that has a passphrase; rejects with SshError where it stays locked. */
+/** Unlocks a passphrase-protected key. Rejects with SshError if it cannot be unlocked. */
 export type OpenKey = (identityFile: string, text: string) => Promise<PrivateKey>;
 
 export interface Identities {
   readonly identities: readonly Identity[];
-  /** Keys that were found and cannot be offered. */
+  /** The errors for keys that were found but cannot be offered. */
   readonly problems: readonly SshError[];
 }
 
-/** What stands at and beside the path of an identity file. */
+/** An identity file, together with its `.pub` and `-cert.pub` files. */
 interface KeyFile {
   readonly path: string;
   readonly publicKey: Buffer | null;
   readonly certificate: UserCertificate | null;
-  /** Null where only the public half is here. */
+  /** Loads the private key. Null if only the public key is available. */
   readonly open: (() => Promise<PrivateKey>) | null;
   readonly problem: SshError | null;
 }
 
-/** A file that the config names for a certificate alone; its key is elsewhere. */
+/** A file named by CertificateFile. Its private key is stored elsewhere. */
 interface CertificateFile {
   readonly path: string;
   readonly certificate: UserCertificate | null;
@@ -35,8 +35,9 @@ interface CertificateFile {
 }
 
 /**
- * All that may be offered, in OpenSSH's order: certificates, keys of the agent that the config names, its other keys unless IdentitiesOnly
- * says no, keys that are in files alone. An agent that does not answer holds nothing, as OpenSSH takes it.
+ * Collects the identities to offer, in OpenSSH's order: certificates, agent keys named in the config, other agent keys
+ * (unless IdentitiesOnly is set), then keys that exist only in files. As in OpenSSH, an unresponsive agent is treated
+ * as empty.
  */
 export async function gatherIdentities(login: ResolvedLogin, openKey: OpenKey): Promise<Identities> {
   const files = (
@@ -64,7 +65,10 @@ export async function gatherIdentities(login: ResolvedLogin, openKey: OpenKey): 
   return { identities, problems };
 }
 
-/** The agent's socket may be gone with the session that made it: then there are no keys, and files are still tried. */
+/**
+ * Lists the agent's keys. Returns an empty list if its socket is gone, for example after a logout, so that key files
+ * are still tried.
+ */
 function agentKeysOf(socketPath: string): Promise<readonly AgentKey[]> {
   return listAgentKeys(socketPath).catch(() => []);
 }
@@ -87,7 +91,7 @@ function ordered(
     const signer = inAgent(publicKey) ?? (file === undefined ? null : fileIdentity(file));
     return signer === null ? [] : [{ ...signer, certificate, publicKey }];
   };
-  // Those that are named take the place of those beside the keys, as in OpenSSH.
+  // As in OpenSSH, certificates named in the config replace those next to the key files.
   const certified =
     certificates.length === 0
       ? files.flatMap((file) => withCertificate(file.certificate, file))
@@ -114,7 +118,10 @@ function agentIdentity(socketPath: string, { blob, comment }: AgentKey): Identit
   return { from: comment, publicKey, certificate, sign: (data, hash) => signByAgent(socketPath, blob, data, hash) };
 }
 
-/** Null where there is nothing to sign with. A key whose public half is not known from outside must be opened to be offered at all. */
+/**
+ * Builds an identity from a key file, or returns null if there is no private key. If the public key is not available
+ * separately, the key must be unlocked before it can be offered.
+ */
 function fileIdentity({ path, publicKey, open }: KeyFile): Identity | null {
   if (open === null) return null;
   return {
@@ -154,7 +161,7 @@ async function readIdentityFile(node: string, path: string, openKey: OpenKey): P
         return { ...beside, problem: unreadable("ssh/key.damaged") };
     }
   } catch (error) {
-    // OpenSSH passes over identity files that do not exist; the agent may hold the key of one whose public half is here.
+    // OpenSSH skips missing identity files. If the `.pub` file exists, the agent may still hold the private key.
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return publicKey === null ? null : beside;
     return { ...beside, problem: unreadable((error as Error).message) };
   }
@@ -189,7 +196,7 @@ async function textOf(path: string): Promise<string | null> {
   try {
     return await keyTextOf(path);
   } catch {
-    // What stands beside a key is a help, and missing for most.
+    // The `.pub` and `-cert.pub` files are optional and often missing.
     return null;
   }
 }

@@ -4,20 +4,23 @@ import { baseTypeOf, type UserCertificate } from "./user-certificate";
 
 type Hash = "sha256" | "sha512";
 
-/** One key or certificate to offer. A passphrase or an agent is asked only when a server takes it. */
+/**
+ * A key or certificate to offer to a server. The passphrase prompt or agent request happens only if the server accepts
+ * the public key.
+ */
 export interface Identity {
-  /** Where it comes from: a file, or the agent's comment. */
+  /** The source of the identity: a file path, or the agent's comment. */
   readonly from: string;
-  /** The plain public key in SSH wire form; empty while only `reveal` can tell it. */
+  /** The plain public key in SSH wire format. Empty if it can only be obtained through `reveal`. */
   readonly publicKey: Buffer;
-  /** Opens the key to learn its public half, where the file does not show it. */
+  /** Unlocks the key to get its public key. Set only if the file does not store the public key unencrypted. */
   readonly reveal?: () => Promise<Buffer>;
   readonly certificate: UserCertificate | null;
-  /** The signature's bytes without the algorithm's name; `hash` counts for RSA alone. Rejects where it cannot sign. */
+  /** Returns the raw signature, without the algorithm name. `hash` applies only to RSA. Rejects if signing fails. */
   sign(data: Buffer, hash: Hash | null): Promise<Buffer>;
 }
 
-/** One identity in the shape in which ssh2 takes keys whose signature takes time. */
+/** Presents one identity to ssh2 as an agent, which is how ssh2 supports asynchronous signing. */
 export class IdentityAgent extends ssh2.BaseAgent<ParsedKey> {
   constructor(private readonly identity: Identity) {
     super();
@@ -44,12 +47,18 @@ export class IdentityAgent extends ssh2.BaseAgent<ParsedKey> {
   }
 }
 
-/** A certificate's signature algorithm is in its own name here, so ssh2 names no hash for it. */
+/**
+ * Chooses the RSA hash, defaulting to SHA-512. ssh2 passes no hash for a certificate, because its algorithm name
+ * already includes one.
+ */
 function hashNamed(wanted: string | undefined): Hash {
   return wanted === "sha256" ? "sha256" : "sha512";
 }
 
-/** What ssh2 shows a server of it: the key, or the certificate under the name of its signature algorithm. */
+/**
+ * Returns the public key that ssh2 offers to the server: the plain key, or the certificate named by its signature
+ * algorithm.
+ */
 function shownKey({ publicKey, certificate }: Identity): ParsedKey | null {
   const line = `${keyTypeOf(publicKey)} ${publicKey.toString("base64")}`;
   const parsed = ssh2.utils.parseKey(line);

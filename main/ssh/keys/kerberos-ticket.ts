@@ -5,8 +5,8 @@ import { inTurn } from "../../files/file-turns";
 const answerMs = 5_000;
 
 /**
- * Whether this desktop holds a Kerberos ticket that is still good, as `klist -s` tells by its exit code, wherever tickets are kept. A desktop
- * without `klist` may still have one: there the file that they stand in by default speaks for it.
+ * Returns true if this computer has a valid Kerberos ticket, according to the exit code of `klist -s`. If `klist` is
+ * not installed, checks whether the credential cache file exists.
  */
 export async function hasTicket(environment: NodeJS.ProcessEnv): Promise<boolean> {
   const answered = await new Promise<"good" | "none" | "no klist">((resolve) => {

@@ -8,15 +8,18 @@ import { problemOf } from "../ssh-error";
 const opensshFrame = /-----BEGIN OPENSSH PRIVATE KEY-----([A-Za-z0-9+/=\s]*)-----END OPENSSH PRIVATE KEY-----/;
 const pemFrame = /-----BEGIN (?:(?:RSA|EC|DSA|ENCRYPTED) )?PRIVATE KEY-----/;
 
-/** OpenSSH's own limit of a key file. */
+/** OpenSSH's maximum key file size. */
 const mostBytes = 2 ** 20;
 
-/** What stands in a key file, or beside one. Rejects where it cannot be read, and where it is none: a pipe, a device, a mount that hangs. */
+/** Reads a key file as text. Rejects if it is unreadable, is a pipe or device, or is on a hung mount. */
 export async function keyTextOf(path: string): Promise<string> {
   return (await bytesOf(path, mostBytes)).toString("utf8");
 }
 
-/** Reads a private key in any format OpenSSH or PuTTY writes. Never throws for what a file may hold. */
+/**
+ * Parses a private key in any format that OpenSSH or PuTTY writes. Invalid content is returned as a result, never
+ * thrown.
+ */
 export async function readKeyFile(text: string, passphrase: Buffer | null): Promise<KeyReading> {
   try {
     const openssh = opensshFrame.exec(text)?.[1];
@@ -33,9 +36,10 @@ export async function readKeyFile(text: string, passphrase: Buffer | null): Prom
 }
 
 /**
+ * Parses a PEM private key. An encrypted key starts in one of these two ways:
  * ```
- * -----BEGIN RSA PRIVATE KEY-----       -----BEGIN ENCRYPTED PRIVATE KEY-----
- * Proc-Type: 4,ENCRYPTED                MIIFHDBOBgkqhkiG9w0BBQ0w…
+ * -----BEGIN RSA PRIVATE KEY-----        -----BEGIN ENCRYPTED PRIVATE KEY-----
+ * Proc-Type: 4,ENCRYPTED                 MIIFHDBOBgkqhkiG9w0BBQ0w…
  * ```
  */
 function readPem(text: string, passphrase: Buffer | null): KeyReading {
@@ -48,7 +52,7 @@ function readPem(text: string, passphrase: Buffer | null): KeyReading {
       ? { kind: "unsupported", facts: { what: "ssh/key.of-type", keyType: object.asymmetricKeyType ?? "?" } }
       : { kind: "key", key };
   } catch (error) {
-    // A wrong passphrase shows as padding, as ASN.1 or as a wrong length, by chance.
+    // A wrong passphrase causes a padding, ASN.1 or length error at random, so treat any error as a wrong passphrase.
     if (isSealed) return { kind: "wrong-passphrase" };
     throw error;
   }

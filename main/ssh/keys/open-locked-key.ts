@@ -6,7 +6,10 @@ import { SshError } from "../ssh-error";
 
 const passphraseAttempts = 2;
 
-/** Opens a key with the passphrase the person gives, once a session however many hosts take the key. Rejects with SshError. */
+/**
+ * Unlocks a key with a passphrase from the user, who is prompted once per session however many hosts use the key.
+ * Rejects with SshError.
+ */
 export async function openLockedKey(
   node: string,
   identityFile: string,
@@ -16,7 +19,7 @@ export async function openLockedKey(
   try {
     return await parts.secrets.openKey(text, () => ask(node, identityFile, text, parts.prompter));
   } catch (error) {
-    // The work may have been another host's; the sentence names this one.
+    // The unlock may have been started for another host, so rethrow the error with this host's name.
     if (error instanceof SshError) throw new SshError(error.kind, node, error.facts, error);
     throw error;
   }

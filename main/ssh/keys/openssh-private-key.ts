@@ -5,18 +5,21 @@ import { keyTypeOf } from "./public-key";
 import { WireReader } from "./wire-form";
 
 const magic = "openssh-key-v1\0";
-/** More rounds than this would take minutes; ssh-keygen writes 16 or 24 unless told otherwise. */
+/** More KDF rounds than this would take minutes. ssh-keygen uses 16 or 24 by default. */
 const mostRounds = 5_000;
 
 interface Cipher {
-  /** The crypto library's name. */
+  /** The cipher's name in Node's crypto library. */
   readonly name: string;
   readonly keyBytes: number;
   readonly ivBytes: number;
   readonly tagBytes?: number;
 }
 
-/** `chacha20-poly1305` takes two keys and no IV; its payload is read with the first key from block 1 on. */
+/**
+ * The supported ciphers. `chacha20-poly1305` uses two keys and no IV; the payload is decrypted with the first key,
+ * starting at block 1.
+ */
 const ciphers: Readonly<Record<string, Cipher>> = {
   "aes128-ctr": { name: "aes-128-ctr", keyBytes: 16, ivBytes: 16 },
   "aes192-ctr": { name: "aes-192-ctr", keyBytes: 24, ivBytes: 16 },
@@ -31,9 +34,10 @@ const ciphers: Readonly<Record<string, Cipher>> = {
 };
 
 /**
- * Reads the format ssh-keygen writes (PROTOCOL.key): the public key in clear, the private one under a key drawn from the passphrase.
+ * Parses the OpenSSH private key format (PROTOCOL.key). The public key is in clear text, and the private key is
+ * encrypted with a key derived from the passphrase.
  * ```
- * "openssh-key-v1\0" string cipher, string kdf, string { string salt, uint32 rounds }, uint32 1, string public, string private
+ * "openssh-key-v1" NUL, string cipher, string kdf, string { string salt, uint32 rounds }, uint32 1, string public, string private
  * private: uint32 check, uint32 check, string type, the key's numbers, string comment, padding 1 2 3 …
  * ```
  */
@@ -64,7 +68,7 @@ export async function readOpensshKey(bytes: Buffer, passphrase: Buffer | null): 
   return reading;
 }
 
-/** Null where an authenticated cipher says that the key is not the right one. */
+/** Decrypts the private section. Returns null if an authenticated cipher rejects the key. */
 function decrypt(cipher: Cipher, drawn: Buffer, sealed: Buffer, tag: Buffer): Buffer | null {
   const key = drawn.subarray(0, cipher.name === "chacha20" ? 32 : cipher.keyBytes);
   const iv = cipher.name === "chacha20" ? Buffer.from([1, ...new Uint8Array(15)]) : drawn.subarray(cipher.keyBytes);
@@ -79,7 +83,7 @@ function decrypt(cipher: Cipher, drawn: Buffer, sealed: Buffer, tag: Buffer): Bu
     opener.final();
     return plain;
   } catch {
-    // The tag does not fit: the one thing `final` can say here.
+    // `final` can only fail here if the authentication tag does not match.
     return null;
   }
 }

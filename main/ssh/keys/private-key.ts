@@ -2,25 +2,25 @@ import { createPrivateKey, createPublicKey, sign as signWith, type JsonWebKey, t
 import { keyTypeOf } from "./public-key";
 import { wireNumber, wireString, withoutLeadingZeros } from "./wire-form";
 
-/** A key that can sign; what is secret in it stays inside the crypto library. */
+/** A key that can sign. The secret key material stays inside the crypto library. */
 export interface PrivateKey {
-  /** SSH wire form. */
+  /** The public key in SSH wire format. */
   readonly publicKey: Buffer;
-  /** The signature's bytes as SSH sends them, without the algorithm's name. `hash` counts for RSA alone. */
+  /** Returns the raw SSH signature, without the algorithm name. `hash` applies only to RSA. */
   sign(data: Buffer, hash: "sha256" | "sha512"): Buffer;
 }
 
-/** What a key file turned out to hold. */
+/** The result of parsing a key file. */
 export type KeyReading =
   | { readonly kind: "key"; readonly key: PrivateKey }
-  /** It has a passphrase and none was given. The public key is known where the format shows it. */
+  /** The key is encrypted and no passphrase was given. `publicKey` is set if the format stores it in clear text. */
   | { readonly kind: "locked"; readonly publicKey: Buffer | null }
   | { readonly kind: "wrong-passphrase" }
-  /** A FIDO key: the file is only a handle of it, the key itself is in a device. */
+  /** A FIDO key. The file holds only a handle, and the private key is on the device. */
   | { readonly kind: "hardware"; readonly keyType: string }
-  /** `what` is a code of the catalogue, filled with the others. */
+  /** `what` is a message code, and the other entries are its parameters. */
   | { readonly kind: "unsupported"; readonly facts: Readonly<Record<string, string>> & { readonly what: string } }
-  /** A code of the catalogue, or what the crypto library said. */
+  /** `problem` is a message code or the crypto library's error text. */
   | { readonly kind: "broken"; readonly problem: string };
 
 interface Curve {
@@ -35,7 +35,7 @@ export const curves: readonly Curve[] = [
   { jwk: "P-521", ssh: "nistp521", hash: "sha512", bytes: 66 },
 ];
 
-/** A key from the library's own form. Gives null for a kind SSH has no name for, or none that is still taken (DSA). */
+/** Wraps a Node KeyObject. Returns null for a key type that SSH does not support or no longer accepts (DSA). */
 export function privateKeyOf(key: KeyObject): PrivateKey | null {
   const publicKey = publicKeyOf(key);
   if (publicKey === null) return null;
@@ -87,7 +87,9 @@ export function ed25519Key(publicHalf: Buffer, seed: Buffer): PrivateKey | null 
   return fromJwk(jwk);
 }
 
-/** `point` is uncompressed: 4, x, y. Null for a curve SSH does not use. */
+/**
+ * Builds an ECDSA key. `point` is in uncompressed form (0x04, x, y). Returns null for a curve that SSH does not use.
+ */
 export function ecdsaKey(curveName: string, point: Buffer, scalar: Buffer): PrivateKey | null {
   const curve = curves.find(({ ssh }) => ssh === curveName);
   if (curve === undefined || point[0] !== 4) return null;

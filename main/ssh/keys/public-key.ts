@@ -1,17 +1,17 @@
 import { createHash, createPublicKey } from "node:crypto";
 import { WireReader, withoutLeadingZeros } from "./wire-form";
 
-/** As `ssh-keygen -l` prints it. */
+/** Returns a key's SHA-256 fingerprint, as `ssh-keygen -l` prints it. */
 export function fingerprintOf(key: Buffer): string {
   return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
 }
 
-/** The type a key in SSH wire form gives itself; empty when it is no key. */
+/** Returns the type name of a key in SSH wire format, or an empty string if the data is too short. */
 export function keyTypeOf(key: Buffer): string {
   return key.length < 4 ? "" : key.subarray(4, 4 + key.readUInt32BE(0)).toString("latin1");
 }
 
-/** Curve name and bytes of one coordinate. */
+/** The curve name and coordinate size of each ECDSA key type. */
 const curves: Readonly<Record<string, { readonly name: string; readonly jwk: string; readonly bytes: number }>> = {
   "ecdsa-sha2-nistp256": { name: "nistp256", jwk: "P-256", bytes: 32 },
   "ecdsa-sha2-nistp384": { name: "nistp384", jwk: "P-384", bytes: 48 },
@@ -22,12 +22,12 @@ const smallestRsaBits = 1024;
 const largestRsaBits = 16_384;
 const dsaBits = 1024;
 
-/** Names under which OpenSSH also reads an RSA key in a file. */
+/** The type names that OpenSSH accepts for an RSA key in a file. */
 const rsaNames = new Set(["ssh-rsa", "rsa-sha2-256", "rsa-sha2-512"]);
 
 /**
- * The key that stands in base64 behind a type name in known_hosts or a .pub file; null where OpenSSH would call the line broken:
- * base64 with foreign characters or wrong padding, a type that is not the key's own, a short RSA key, a point off its curve, bytes left over.
+ * Decodes a base64 public key from known_hosts or a .pub file. Returns null if OpenSSH would reject it: invalid base64
+ * or padding, a mismatched type, a short RSA key, a point that is not on its curve, or trailing bytes.
  */
 export function readPublicKey(typeName: string, base64: string): Buffer | null {
   const text = base64.replace(/[\r\v\f]/g, "");
@@ -43,13 +43,16 @@ function isWhole(key: Buffer): boolean {
     const reader = new WireReader(key);
     return hasFieldsOf(reader.text(), reader) && reader.isAtEnd;
   } catch (error) {
-    // Both are what a Buffer throws for bytes that end too early.
+    // Buffer throws either of these errors if the data is truncated.
     if (error instanceof RangeError || error instanceof TypeError) return false;
     throw error;
   }
 }
 
-/** Reads what follows the type name. A certificate is taken as whole by its frame: it never matches a plain key. */
+/**
+ * Validates the fields after the type name. A certificate is only checked superficially, because it never matches a
+ * plain key.
+ */
 function hasFieldsOf(type: string, reader: WireReader): boolean {
   if (isCertificateType(type)) return reader.string().length > 0 && reader.rest().length > 0;
   switch (type) {
@@ -93,7 +96,7 @@ function isPoint(type: string, reader: WireReader): boolean {
     });
     return true;
   } catch {
-    // The one reason left to refuse it: the point is not on the curve.
+    // The only remaining cause of an error is a point that is not on the curve.
     return false;
   }
 }

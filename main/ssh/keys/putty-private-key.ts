@@ -9,7 +9,7 @@ const derivations: Readonly<Record<string, Argon2Cost["kind"]>> = {
   Argon2i: "argon2i",
   Argon2id: "argon2id",
 };
-/** KiB; PuTTY writes 8,192. A file that asks for more than this asks for trouble. */
+/** The maximum Argon2 memory that a key file may request, in KiB. PuTTY uses 8,192. */
 const mostMemoryKib = 1_048_576;
 
 interface PuttyFile {
@@ -21,7 +21,7 @@ interface PuttyFile {
 }
 
 /**
- * Reads PuTTY's own format, version 2 (SHA-1) and 3 (Argon2).
+ * Parses a PuTTY private key file, version 2 (SHA-1) or 3 (Argon2). For example:
  * ```
  * PuTTY-User-Key-File-3: ssh-ed25519
  * Encryption: aes256-cbc

@@ -4,9 +4,9 @@ import { keyTypeOf } from "./public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 
 /**
- * Leaves to the system's ssh a login for which a security device's key (FIDO) is the one that is needed, on the host or on a hop: the
- * first that the config names, or the only one there is. A device's key that merely stands among the standard names decides nothing as
- * long as there is another: hosts that take the other keep the built-in client, and one that refuses it is found at the login.
+ * Marks a login as requiring the system ssh client if the host or a jump host needs a FIDO security key. That is the
+ * case if it is the first key in the config or the only key available. A security key among the default file names is
+ * ignored if another key exists; if a host rejects that other key, the need is detected at login.
  */
 export async function withSecurityKeys(login: ResolvedLogin): Promise<ResolvedLogin> {
   if (login.needsSystemSsh !== null) return login;
@@ -17,7 +17,7 @@ export async function withSecurityKeys(login: ResolvedLogin): Promise<ResolvedLo
   return login;
 }
 
-/** The file of the device's key, or its name in the agent; null where none is needed. */
+/** Returns the file path or agent name of the security key that a hop needs, or null if it needs none. */
 async function neededDevice(hop: ResolvedLogin): Promise<string | null> {
   const found: { readonly file: string; readonly isDevice: boolean }[] = [];
   for (const file of hop.identityFiles) {
@@ -27,7 +27,7 @@ async function neededDevice(hop: ResolvedLogin): Promise<string | null> {
   const [first] = found;
   if (hop.areIdentitiesNamed && first !== undefined) return first.isDevice ? first.file : null;
   if (found.some(({ isDevice }) => !isDevice)) return null;
-  // With IdentitiesOnly the agent's keys count only where a file names them.
+  // With IdentitiesOnly, agent keys are used only if an identity file refers to them.
   const held =
     hop.identitiesOnly || hop.identityAgent === null ? [] : await listAgentKeys(hop.identityAgent).catch(() => []);
   const [device, other] = [true, false].map((isDevice) =>
@@ -40,20 +40,26 @@ export function isDeviceType(keyType: string): boolean {
   return keyType.startsWith("sk-");
 }
 
-/** `sk-ssh-ed25519@openssh.com AAAA… comment`; null where there is no such file. */
+/**
+ * Returns true if a `.pub` file holds a security key, such as `sk-ssh-ed25519@openssh.com AAAA… comment`. Returns null
+ * if the file is missing.
+ */
 async function isDeviceLine(file: string): Promise<boolean | null> {
   const text = await textOf(file);
   return text === null ? null : isDeviceType(text.trimStart());
 }
 
-/** Also where the public half is named alone, because the agent holds the key. */
+/**
+ * Returns true if an identity file is a security key. The file may hold only the public key, if the agent has the
+ * private one.
+ */
 async function isDeviceKey(file: string): Promise<boolean | null> {
   const text = await textOf(file);
   if (text === null) return null;
   return isDeviceType(text.trimStart()) || (await readKeyFile(text, null)).kind === "hardware";
 }
 
-/** What cannot be read decides nothing here; the login that wants it says why. */
+/** Returns null for an unreadable file. The error is reported later, by the login that uses the key. */
 async function textOf(file: string): Promise<string | null> {
   try {
     return await keyTextOf(file);

@@ -1,24 +1,24 @@
 import { fingerprintOf, isCertificateType, keyTypeOf } from "./public-key";
 import { WireReader, wireString } from "./wire-form";
 
-/** A user certificate as OpenSSH writes it (PROTOCOL.certkeys). */
+/** An OpenSSH user certificate (PROTOCOL.certkeys). */
 export interface UserCertificate {
-  /** The whole of it, in SSH wire form. */
+  /** The complete certificate in SSH wire format. */
   readonly blob: Buffer;
-  /** The plain key it speaks of, in SSH wire form. */
+  /** The certified public key in SSH wire format. */
   readonly publicKey: Buffer;
   readonly keyId: string;
   readonly isForUsers: boolean;
-  /** Accounts it is good for; empty means any. */
+  /** The accounts that the certificate is valid for. An empty list means any account. */
   readonly principals: readonly string[];
   /** Milliseconds since the Unix epoch. */
   readonly validAfter: number;
-  /** Milliseconds since the Unix epoch; infinite for one that never expires. */
+  /** Milliseconds since the Unix epoch, or Infinity if the certificate never expires. */
   readonly validBefore: number;
   readonly authority: string;
 }
 
-/** How many fields follow the nonce before the serial number: the key itself. */
+/** The number of public key fields between the nonce and the serial number, for each key type. */
 const keyFields: Readonly<Record<string, number>> = {
   "ssh-ed25519": 1,
   "ssh-rsa": 2,
@@ -30,7 +30,8 @@ const userCertificate = 1;
 const forever = 0xffff_ffff_ffff_ffffn;
 
 /**
- * Reads a certificate; null for what is none, or one of a kind this side cannot log in with (FIDO, DSA).
+ * Parses a certificate. Returns null if the data is not a certificate or the built-in client does not support its type
+ * (FIDO, DSA). The layout is:
  * ```
  * string type, string nonce, the key's fields, uint64 serial, uint32 kind, string key id, string { string principal … },
  * uint64 valid after, uint64 valid before, string critical options, string extensions, string reserved, string authority, string signature
@@ -68,7 +69,7 @@ export function readUserCertificate(blob: Buffer): UserCertificate | null {
   }
 }
 
-/** `ssh-ed25519-cert-v01@openssh.com` speaks of an `ssh-ed25519` key. */
+/** Returns the key type of a certificate type, such as `ssh-ed25519` for `ssh-ed25519-cert-v01@openssh.com`. */
 export function baseTypeOf(certificateType: string): string {
   return certificateType.replace(/-cert-v01@openssh\.com$/, "");
 }
@@ -82,7 +83,7 @@ function listOf(bytes: Buffer): readonly string[] {
 
 export type CertificateProblem = "expired" | "not-yet-valid" | "not-for-users" | "other-accounts";
 
-/** Pure. Why a server would refuse this certificate, as far as it shows from here; null when nothing is seen. */
+/** Returns the reason that a server would reject this certificate, or null if no problem can be detected locally. */
 export function certificateProblem(
   certificate: UserCertificate,
   user: string,

@@ -1,4 +1,4 @@
-/** Reads the types of RFC 4251 section 5 one after another; throws RangeError where the bytes end too early. */
+/** Reads the data types of RFC 4251 section 5 in sequence. Throws RangeError if the data is truncated. */
 export class WireReader {
   private at = 0;
   constructor(private readonly bytes: Buffer) {}
@@ -32,7 +32,7 @@ export class WireReader {
     return value;
   }
 
-  /** Everything that is left; the reader is at its end then. */
+  /** Consumes and returns all remaining bytes. */
   rest(): Buffer {
     const from = this.at;
     this.at = this.bytes.length;
@@ -44,7 +44,7 @@ export class WireReader {
   }
 }
 
-/** A string with its length before it. */
+/** Encodes a length-prefixed SSH string. */
 export function wireString(value: Buffer | string): Buffer {
   const bytes = typeof value === "string" ? Buffer.from(value) : value;
   return Buffer.concat([wireUint32(bytes.length), bytes]);
@@ -56,7 +56,7 @@ export function wireUint32(value: number): Buffer {
   return bytes;
 }
 
-/** A number that is not negative, without needless zeros before it. */
+/** Encodes a non-negative integer as an SSH mpint, without redundant leading zeros. */
 export function wireNumber(value: Buffer): Buffer {
   const bytes = withoutLeadingZeros(value);
   return wireString(((bytes[0] ?? 0) & 0x80) === 0 ? bytes : Buffer.concat([Buffer.from([0]), bytes]));

@@ -6,14 +6,18 @@ import { commandLine, environment, needsSudo } from "./launch";
 import { promptWatch } from "./one-command";
 import { listingOf, promptOf, ticketFunction } from "./sudo";
 
-/** The only command that sudoers must allow for reading as another account. */
+/**
+ * Builds the command that starts a shell as another account. It is the only command that sudoers must allow for
+ * monitoring.
+ */
 export function buildShellCommand(runAs: string): Command {
   return { argv: ["/bin/sh", "-s"], runAs };
 }
 
 /**
- * Hands a launcher's input to a shell of another account, and prints `nonce` when that input may be written. The launcher stays as the
- * parent of sudo, because a ticket without a terminal belongs to the parent process.
+ * Builds a script that passes the channel's input to a shell of another account, and prints `nonce` when it is ready
+ * for that input. The launcher stays alive as sudo's parent, because without a terminal sudo ties its cached
+ * credentials to the parent process.
  */
 export function buildAccountScript(
   runAs: string,
@@ -32,18 +36,21 @@ export function buildAccountScript(
 export interface Handshake {
   readonly node: string;
   readonly script: string;
-  /** The script prints this on a line of its own when it has succeeded. */
+  /** The marker that the script prints on its own line when it has succeeded. */
   readonly nonce: string;
   readonly deadlineMs: number;
-  /** Builds the error for a script that exits without the mark. */
+  /** Builds the error for a script that exits without printing the marker. */
   readonly explain: (stderr: string) => SshError;
-  /** Answers sudo's prompt. The deadline is suspended while the operator types. */
+  /** Supplies the password for sudo's prompt. The timeout is paused while the operator types. */
   readonly password?: (attempt: number) => Promise<string | null>;
 }
 
 const keptOutputLength = 2_000;
 
-/** Sends a script and waits for its mark. The channel is then paused, with everything after the mark unread; on failure it is closed. */
+/**
+ * Sends a script and waits for its marker. On success the channel is paused, with all data after the marker unread. On
+ * failure it is closed.
+ */
 export function shakeHands(channel: ShellChannel, handshake: Handshake): Promise<void> {
   const { node, script, nonce, deadlineMs, explain, password } = handshake;
   const mark = Buffer.from(`\n${nonce}\n`);
@@ -77,7 +84,8 @@ export function shakeHands(channel: ShellChannel, handshake: Handshake): Promise
       reject(error);
     }
     channel.on("data", onStdout).on("close", onClose);
-    // Stays attached: an error between two owners of the channel would otherwise be uncaught.
+    // This listener stays attached, because an error while the channel is being handed to its next owner would
+    // otherwise be uncaught.
     channel.on("error", (error: Error) => fail(new SshError("link-lost", node, { problem: error.message })));
     channel.stderr.on("data", onStderr);
     channel.resume();

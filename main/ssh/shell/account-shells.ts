@@ -12,9 +12,15 @@ import { createShellWorker, NeverSent, type ShellWorker } from "./shell-worker";
 import { buildRelayScript } from "./socket-relay";
 import { sudoError, type SudoPasswords } from "./sudo";
 
-/** Long-lived processes of other accounts on one connection, so that a poll runs neither sudo nor anything else. */
+/**
+ * Manages the persistent shells and socket relays that run as other accounts on one connection, so that a poll does not
+ * run sudo or start any process.
+ */
 export interface AccountShells {
-  /** Runs a script of builtins in the account's persistent shell. Root and the account itself use the login's own shell. */
+  /**
+   * Runs a script of shell builtins in the account's persistent shell. If the login is root or that same account, the
+   * login's own shell is used.
+   */
   read(runAs: string, script: string, limits: Limits): Promise<Output>;
   /** Connects to a Unix socket as the account, through a relay that lives as long as the stream. */
   dial(path: string, relay: SocketRelay, deadlineMs: number): Promise<Duplex>;
@@ -33,9 +39,9 @@ export interface AccountShellDeps {
 }
 
 const startTimeoutMs = 20_000;
-/** sudo logs every refusal and may mail it to root, so a refusal is not repeated at each poll. */
+/** After sudo refuses, wait this long before retrying, because sudo logs every refusal and may mail it to root. */
 const refusalRetryMs = 300_000;
-/** Sessions left for commands: a recovery needs one for its lease and one for its step. */
+/** The sessions reserved for commands. A recovery needs one for its lease and one for its step. */
 const reservedSessions = 2;
 
 export function createAccountShells(deps: AccountShellDeps): AccountShells {
@@ -48,7 +54,7 @@ export function createAccountShells(deps: AccountShellDeps): AccountShells {
   deps.connection.onLost((error) => workers.forEach((worker) => worker.close(error)));
 
   async function openSession(): Promise<ShellChannel> {
-    // The login's own shell holds one more.
+    // The extra 1 is the session used by the login's own shell.
     if (heldSessions + 1 + reservedSessions >= sessions.places)
       throw new SshError("channel-refused", node, { problem: "ssh/sessions-reserved" });
     heldSessions += 1;
@@ -101,7 +107,8 @@ export function createAccountShells(deps: AccountShellDeps): AccountShells {
 
   async function startWorker(runAs: string): Promise<ShellWorker> {
     const channel = await openShellAs(runAs);
-    // The login may not signal another account's shell. A shell that hangs exits at its closed input once its read returns.
+    // A hung shell is not killed, because the login cannot signal another account's process. The shell exits on end of
+    // input once its blocked read returns.
     const worker = createShellWorker(channel, { ...deps, onIdle: () => undefined, onAbandoned: () => undefined });
     channel.resume();
     workers.set(runAs, worker);

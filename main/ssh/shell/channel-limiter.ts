@@ -1,15 +1,21 @@
-/** sshd allows ten sessions a connection by default (MaxSessions); two are left to others and to sessions that are still closing. */
+/**
+ * By default sshd allows ten sessions per connection (MaxSessions). Two are left free for other uses and for sessions
+ * that are still closing.
+ */
 const mostSessions = 8;
 
-/** How many sessions may be open on one connection at once; the rest wait in line. */
+/** Limits the number of open sessions on one connection. Further requests wait in a queue. */
 export interface ChannelLimiter {
-  /** Resolves with the way to leave again, which may be called twice. Gives up its place in the line when `signal` aborts. */
+  /**
+   * Waits for a slot and resolves with an idempotent function that releases it. Aborting `signal` removes the request
+   * from the queue.
+   */
   enter(signal: AbortSignal): Promise<() => void>;
-  /** The server refused one: from now on half as many, and one at the least. */
+  /** Halves the limit, to a minimum of one. Called when the server refuses a session. */
   shrink(): void;
   readonly places: number;
   readonly taken: number;
-  /** How many wait. */
+  /** The number of queued requests. */
   readonly waiting: number;
 }
 

@@ -8,29 +8,35 @@ import { quote } from "../quote";
 import { SshError } from "../ssh-error";
 import { listingOf, sudoError } from "./sudo";
 
-/** Of the constant script, as the documentation prints it. */
+/** The SHA-256 of the durable command script, as published in the documentation. */
 export const durableScriptSha256 = createHash("sha256").update(durableScript).digest("hex");
 
-/** Where a node keeps the records of what was changed: it outlives a restart, and nobody but the account itself can write there. */
+/**
+ * Returns the directory in which a node stores its command records. It survives a reboot and is writable only by the
+ * login account.
+ */
 export function baseOf(isRoot: boolean): string {
-  // Left to the node's shell: HOME is the login's own. Never /tmp, which others can write to and a restart empties.
+  // The node's shell expands $HOME. /tmp is not used, because it is world-writable and cleared at boot.
   return isRoot ? "/var/lib/evenkeel" : '"$HOME/.local/state/evenkeel"';
 }
 
 export interface DurableAsk {
   readonly id: string;
   readonly command: Command;
-  /** The line the node's shell evaluates, byte for byte as shown. */
+  /** The command line that the node's shell evaluates, exactly as shown to the user. */
   readonly line: string;
   readonly limits: Limits;
   readonly nonce: string;
-  /** True where the line goes through sudo, which may ask for a password. */
+  /** True if the command runs through sudo, which may prompt for a password. */
   readonly viaSudo: boolean;
   readonly base: string;
   readonly lease?: Pick<LeaseAsk, "id" | "livesMs">;
 }
 
-/** The bytes that begin it. They are one brace group, so that a part of them, cut off by a lost link, does nothing. */
+/**
+ * Builds the script that starts a durable command. It is a single brace group, so nothing runs if a lost connection
+ * truncates it.
+ */
 export function claimScript(ask: DurableAsk): string {
   const values = [
     ["ek_script", durableScript],
@@ -45,7 +51,7 @@ export function claimScript(ask: DurableAsk): string {
   return framed(`{\n${set}eval "$ek_script"\nek_claim ${ask.base} ${quote(words)}\n}\n`, ask.nonce);
 }
 
-/** Asks a node about an id, or acts on it: `report` reads, `withdraw` and `cancel` do what they say. */
+/** Builds the script that reports on, withdraws or cancels the durable command with this ID. */
 export function askScript(act: "report" | "withdraw" | "cancel", id: string, base: string, nonce: string): string {
   checkId(id);
   return framed(
@@ -54,12 +60,12 @@ export function askScript(act: "report" | "withdraw" | "cancel", id: string, bas
   );
 }
 
-/** Room for the records of some commands; one takes less than 64 KiB, whatever the size of the disk's blocks. */
+/** Enough space for several command records. One record needs less than 64 KiB with any block size. */
 const roomKib = 256;
 
-/** Writes as much as some records take, and removes it again: a disk that is full is found out before anything is changed. */
+/** Builds a script that writes and deletes a test file, to detect a full disk before anything is changed. */
 export function roomScript(base: string, nonce: string): string {
-  // One name for all: what a lost link leaves behind, the next one takes away.
+  // The file name is fixed, so that the next check removes any file left behind by a lost connection.
   const script = `umask 077; mkdir -p ${base} && dd if=/dev/zero of=${base}/room bs=1024 count=${roomKib}
 code=$?; rm -f ${base}/room; exit "$code"`;
   return framed(`( ${script} ) 2>&1\n`, nonce);
@@ -72,7 +78,9 @@ export function readRoom(node: string, { ending, stdout, tookMs }: Output): void
   throw new SshError("state-unwritable", node, { problem: stdout.trim().split("\n")[0] ?? "" });
 }
 
-/** Who asked for what under which limits, for the person who looks on the node. */
+/**
+ * Formats the `spec` file, which records a command's ID, hashes and timeout for an administrator who inspects the node.
+ */
 function specOf({ id, line, limits }: DurableAsk): string {
   checkId(id);
   const sha256 = createHash("sha256").update(line).digest("hex");
@@ -84,7 +92,7 @@ function checkId(id: string): void {
 }
 
 /**
- * Reads the answer:
+ * Parses the state that the durable script prints. For example:
  * ```
  * none
  * claimed
@@ -92,7 +100,7 @@ function checkId(id: string): void {
  * alive kept
  * dead rebooted
  * done 0 - 0
- * <what it said>
+ * <the command's output>
  * ```
  */
 export function readState(node: string, output: Output, account: string, command: Command | null): DurableState {

@@ -2,22 +2,21 @@ import { leaseFunctions } from "./lease-script";
 import { ticketFunction } from "./sudo";
 
 /**
- * What runs a changing command on the node, once. It is constant: values reach it as files and arguments, never as text of its
- * own. POSIX sh with /proc, and setsid, flock, mkfifo, dd, wc, sync of any Linux (util-linux and coreutils, or busybox).
- *
- * One directory a command, `<base>/<id>`; what a reader finds there is the state:
+ * The script that runs a mutating command on a node at most once. Its text is constant; values are passed as files and
+ * arguments. It needs POSIX sh, /proc, and setsid, flock, mkfifo, dd, wc and sync (from util-linux and coreutils, or
+ * busybox). Each command has a directory, `<base>/<id>`, whose files show its state:
  * ```
- * (nothing)             none: nobody ever began it here
- * effect, spec          claimed: mkdir succeeds once, so whoever comes second only reads
- * refused               nothing was run and nothing will be: the reason
- * go/, started          the keeper: pid, start time, boot; started before the command, never after
- * session               the command's own session: pid, start time, boot
- * out, dropped          what it said, up to the cap, and how many bytes beyond it
- * rc                    exit code, `-` or `late` or `cancelled`: made whole under another name, then renamed
+ * (nothing)     none: the command was never started on this node
+ * effect, spec  claimed: mkdir succeeds only once, so a second caller just reports the state
+ * refused       the reason that the command did not run and never will
+ * go/, started  the supervisor's PID, start time and boot ID, always written before the command starts
+ * session       the PID, start time and boot ID of the command's session
+ * out, dropped  the output up to the limit, and the number of bytes beyond it
+ * rc            the exit code and `-`, `late` or `cancelled`, written to a temporary file and renamed
  * ```
- * `session`, `rc` and `refused` are written over bytes that were reserved at the claim, so that a disk that fills later cannot keep them
- * out. The pipe is opened last of a process's descriptors: that may wait, and must not keep the node's lock meanwhile.
- * One line a statement, so that a test can cut it before each of them.
+ * Space for `session`, `rc` and `refused` is reserved when the command is claimed, so they can be written even if the
+ * disk fills up later. A process opens the pipe after its other redirections, because that open can block and must not
+ * hold the node's lock. The script has one statement per line, so that tests can interrupt it before each one.
  */
 export const durableScript = `# Evenkeel: runs one command once. Each state is a file here.
 ek_line() {

@@ -1,8 +1,10 @@
-/** Keeps the head and the tail of a stream up to a cap, and counts what it dropped between them. */
+/** Stores the start and the end of a stream, up to a size limit, and counts the bytes dropped in between. */
 export class CappedBytes {
   private readonly head: Buffer[] = [];
   private headBytes = 0;
-  /** Whole chunks, the oldest first; copied only when read, because a flood pushes thousands. */
+  /**
+   * The tail's chunks, oldest first. They are concatenated only when read, because heavy output adds thousands of them.
+   */
   private readonly tail: Buffer[] = [];
   private tailBytes = 0;
   droppedBytes = 0;
@@ -12,7 +14,7 @@ export class CappedBytes {
   push(chunk: Buffer): void {
     const headRoom = Math.ceil(this.maxBytes / 2) - this.headBytes;
     if (headRoom > 0) {
-      // A part kept for long must not keep a whole network buffer alive with it.
+      // Copy the slice, so that it does not keep the whole network buffer in memory.
       this.head.push(Buffer.from(chunk.subarray(0, headRoom)));
       this.headBytes += Math.min(headRoom, chunk.length);
     }
@@ -42,21 +44,24 @@ export class CappedBytes {
 }
 
 /**
- * Finds one framed answer in a stream of bytes. Everything before the begin mark is noise of login scripts:
+ * Extracts one framed response from a byte stream. Anything before the start marker is output from login scripts and is
+ * ignored:
  * ```
  * Welcome to db-1
  * 5f0c…+
- * <the answer>
+ * <the response>
  * 5f0c…- 0
  * ```
- * The marks stand on lines of their own; the newline before the end mark belongs to the mark.
+ * Each marker is on its own line. The newline before the end marker is part of the marker.
  */
 export class FrameReader {
   private readonly begin: Buffer;
   private readonly end: Buffer;
   private pending: Buffer = Buffer.alloc(0);
   private started = false;
-  /** The status after the end mark, empty where the mark carries none; null until the end mark was seen. */
+  /**
+   * The exit status after the end marker, or an empty string if the marker has none. Null until the end marker is seen.
+   */
   status: string | null = null;
   readonly bytes: CappedBytes;
 
@@ -70,7 +75,7 @@ export class FrameReader {
     return this.started;
   }
 
-  /** Takes the next bytes; true once the frame is whole. */
+  /** Consumes the next chunk. Returns true once the frame is complete. */
   push(chunk: Buffer): boolean {
     if (this.status !== null) return true;
     this.pending = Buffer.concat([this.pending, chunk]);
@@ -90,7 +95,7 @@ export class FrameReader {
     return false;
   }
 
-  /** What was read when the stream ended without an end mark. */
+  /** Flushes the buffered bytes. Called when the stream ends without an end marker. */
   cutOff(): void {
     if (this.started) this.keepAllBut(0);
   }

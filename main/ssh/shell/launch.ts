@@ -4,20 +4,23 @@ import { introduction } from "./shell-process";
 import { ticketFunction } from "./sudo";
 
 /**
- * The one command line a login shell ever gets to read. It holds no value and no character that bash, dash, zsh, fish
- * or tcsh would read differently; everything else travels on stdin to /bin/sh.
+ * The only command that is ever sent to a login shell. It has no variable data and means the same in bash, dash, zsh,
+ * fish and tcsh. Everything else is sent to /bin/sh on stdin.
  */
 export const launcher = "exec /bin/sh -s";
 
 /**
- * A fixed environment, so that outputs do not depend on the account's language, time zone or search path. Debian's bash takes SSH_CLIENT
- * for a sign that it is the login shell, and reads ~/.bashrc before the command of any `bash -c`.
+ * Sets a fixed environment, so that output does not depend on the account's locale, time zone or PATH. SSH_CLIENT is
+ * unset because it makes Debian's bash read ~/.bashrc before every `bash -c`.
  */
 export const environment =
   "LC_ALL=C LANG=C TZ=UTC PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin; " +
   "export LC_ALL LANG TZ PATH; unset ENV BASH_ENV CDPATH SSH_CLIENT SSH2_CLIENT";
 
-/** The words that run a command as another account, from a login that is `account`. */
+/**
+ * Builds the quoted command line, prefixed with sudo or runuser if the command must run as an account other than the
+ * login's.
+ */
 export function commandLine(command: Command, login: { readonly account: string; readonly isRoot: boolean }): string {
   if (command.runAs === undefined || command.runAs === login.account) return quote(command.argv);
   const change = login.isRoot ? ["runuser", "-u", command.runAs, "--"] : ["sudo", "-n", "-u", command.runAs, "--"];
@@ -25,8 +28,8 @@ export function commandLine(command: Command, login: { readonly account: string;
 }
 
 /**
- * What a shell worker is told once, before any script; it says who it is, after a mark. `ek` frames a function: no subshell, so no
- * process.
+ * Builds the setup script that is sent once to a new shell worker. The shell prints its process identity after `mark`.
+ * The `ek` function frames the output of another function without a subshell, so no process is forked.
  */
 export function workerPreamble(mark: string): string {
   return (
@@ -35,19 +38,23 @@ export function workerPreamble(mark: string): string {
   );
 }
 
-/** Tells a script of builtins to the worker, so that asking for it again is a short line: bash reads what it is told a byte a call. */
+/**
+ * Defines a script as a shell function, so that running it again needs only a short line. This matters because bash
+ * reads its input one byte per system call.
+ */
 export function toldScript(name: string, script: string): string {
   return `${name}() {\n${script}\n}\n`;
 }
 
-/** Asks the worker for what it was told under this name. */
+/** Builds the line that runs a previously defined function in the worker and frames its output. */
 export function framedRead(name: string, nonce: string): string {
   return `ek ${nonce} ${name}\n`;
 }
 
 /**
- * Frames a command line for a shell of its own; both streams are framed, because login scripts print on both. With `sudo` the shell
- * that runs the line gets its ticket first; its status is then what sudo gave.
+ * Builds a framed script that runs a command line in its own shell. Both stdout and stderr are framed, because login
+ * scripts print to both. If `sudo` is set, the shell authenticates with sudo first, and the exit status is the one that
+ * sudo returns.
  */
 export function framedRun(
   line: string,
@@ -68,7 +75,10 @@ export function framedRun(
   );
 }
 
-/** Frames any script on both streams; the mark at its end carries the status of its last command. */
+/**
+ * Wraps a script in start and end markers on stdout and stderr. The end marker includes the exit status of the last
+ * command.
+ */
 export function framed(script: string, nonce: string): string {
   return (
     `${environment}\ncd /\nprintf '\\n%s\\n' ${nonce}+\nprintf '\\n%s\\n' ${nonce}+ >&2\n` +
@@ -77,7 +87,7 @@ export function framed(script: string, nonce: string): string {
   );
 }
 
-/** True where the command goes through sudo. */
+/** Returns true if the command must run through sudo. */
 export function needsSudo(command: Command, login: { readonly account: string; readonly isRoot: boolean }): boolean {
   return command.runAs !== undefined && command.runAs !== login.account && !login.isRoot;
 }

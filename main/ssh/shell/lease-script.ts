@@ -1,22 +1,20 @@
 /**
- * A host's lease: which run may change it now, whatever account its desktop logs in with and whatever cluster it is about. Part of the
- * constant script, and so POSIX sh.
- *
- * Every account has an entry of its own, `/var/tmp/evenkeel.<uid>`: nobody else can remove or replace it there, and one that belongs to
- * another account than its name says counts for nothing. What it holds, in one line of constant length, so that a full disk cannot keep it
- * from being renewed:
+ * The POSIX sh functions that manage a host's lease, as part of the constant durable script. The lease lets one run at
+ * a time change the host, across all login accounts and clusters.
+ * Each account has its own entry, `/var/tmp/evenkeel.<uid>`, which other accounts cannot remove or replace. An entry
+ * whose owner does not match its name is ignored. It holds one fixed-length line, so that it can be renewed on a full
+ * disk. Times are seconds from /proc/uptime, which clock changes do not affect:
  * ```
- * <id> <boot> <since> <until> <who> <session>      seconds of /proc/uptime, which no clock that is set moves
+ * <id> <boot> <since> <until> <who> <session>
  * ```
- * All of it is read and written under a lock on `/var/tmp` itself (8), which no account can replace. While a command runs its keeper holds a
- * lock on the entry (7): the lease then lives however long its desktop is away. A restart of the host ends every lease of it, and one that claims
- * to live for more than an hour is none.
- *
- * A process that waits for a dead disk outlives SIGKILL, and what it began there may still take effect when the disk is back: so it keeps the
- * host. `session` is the one that did not end so, or one that is gone, or nothing.
- *
- * `ek_lease take|keep|run|end <id> <seconds> <who>` is true where the lease is that id's, and tells in `said`: `held`, `ended`,
- * `other <id> <uid> <now> <since> <until> <who>` or `unable <why>`. What others wrote is compared and passed on, never computed with.
+ * All reads and writes hold a lock on `/var/tmp` itself (descriptor 8), which no account can replace. While a command
+ * runs, its supervisor locks the entry (descriptor 7), which keeps the lease alive even if Evenkeel disconnects. A
+ * reboot ends all leases, and a lease that claims more than an hour is ignored.
+ * A process blocked on a dead disk survives SIGKILL and may still make changes when the disk recovers, so it keeps the
+ * lease alive. `session` identifies the session of such a process; it may also be stale or empty.
+ * `ek_lease take|keep|run|end <id> <seconds> <who>` succeeds if that ID holds the lease. It sets `$said` to `held`,
+ * `ended`, `other <id> <uid> <now> <since> <until> <who>` or `unable <why>`. Values written by other accounts are only
+ * compared and passed on, never evaluated as arithmetic.
  */
 export const leaseFunctions = `ek_owned() {
   set -- "$1" $(ls -ldn "$1" 2>/dev/null)
@@ -68,8 +66,8 @@ ek_lease() {
 }`;
 
 /**
- * After a refusal: adds to `said` which process was killed and does not end, ` <pid> <born> <name>`. Only `stat` and `status` of a process are
- * read, which never wait for it.
+ * A shell function that runs after a lease is refused. It appends ` <pid> <born> <name>` to `$said` for a process that
+ * was killed but has not exited. It reads only the process's `stat` and `status` files, which never block.
  */
 export const stuckFunction = `ek_stuck() {
   case $said in other*) ;; *) return ;; esac

@@ -5,7 +5,9 @@ import { durableScript } from "./durable-script";
 import { framed } from "./launch";
 import { stuckFunction } from "./lease-script";
 
-/** Asks a node about its lease; one brace group, so that a part of it, cut off by a lost link, does nothing. */
+/**
+ * Builds the script for a lease request. It is a single brace group, so nothing runs if a lost connection truncates it.
+ */
 export function leaseScript({ act, id, livesMs, who }: LeaseAsk, nonce: string): string {
   const words = quote([act, id, String(Math.ceil(livesMs / 1000)), who]);
   return framed(
@@ -15,7 +17,7 @@ export function leaseScript({ act, id, livesMs, who }: LeaseAsk, nonce: string):
 }
 
 /**
- * Reads the answer; an entry is a word of whoever wrote it, and may say anything.
+ * Parses the response to a lease request. The fields of another holder's entry are untrusted input. For example:
  * ```
  * held
  * ended
@@ -42,7 +44,10 @@ export function readLease(node: string, { ending, stdout, tookMs }: Output): Lea
   }
 }
 
-/** Why a command was refused for its lease: it is another's or has ended, or the host cannot keep one. */
+/**
+ * Creates the error for a command refused because of its lease: the lease has expired, belongs to another run, or
+ * cannot be stored on the host.
+ */
 export function leaseRefusal(node: string, why: string | undefined): SshError {
   return why === "other" || why === "ended" ? new SshError("lease-lost", node) : impossible(node, why);
 }

@@ -6,11 +6,17 @@ import { signalOf } from "./signals";
 import { promptOf, sudoAttempts } from "./sudo";
 import type { Connection, ShellChannel } from "../transport";
 
-/** After the end mark the shell has nothing left to say; a daemon it started may hold the channel open for ever. */
+/**
+ * How long to wait for stderr after the end marker on stdout. The channel may never close, because a daemon that the
+ * command started can hold it open.
+ */
 const graceAfterEndMarkMs = 300;
-/** A command that has said this much beyond the cap is stopped: it only reads, and its answer is unusable already. */
+/**
+ * A command is stopped once its output exceeds the limit by this much. That is safe, because the command is read-only
+ * and its output is already unusable.
+ */
 const floodBytes = 64 << 20;
-/** A channel ends a moment before its link is known to be gone. */
+/** How long to wait after a channel closes, because a lost connection is reported slightly later. */
 const lossIsKnownMs = 50;
 
 export interface ConversationParts {
@@ -18,13 +24,13 @@ export interface ConversationParts {
   readonly nonce: string;
   readonly startedAtMs: number;
   readonly onLost: Connection["onLost"];
-  /** Answers sudo's prompt; null says that there is no password. Left out where nothing may ask. */
+  /** Supplies the password for sudo's prompt, or null if there is none. Omitted if the script cannot prompt. */
   readonly password?: (attempt: number) => Promise<string | null>;
 }
 
 /**
- * Runs one framed script on a channel on which the launcher was just executed. Always resolves: without an end mark the ending is
- * never `exited`, whatever exit code the server gives, because closing a channel can yield exit 0 for a command cut short.
+ * Runs one framed script on a newly opened shell channel. Always resolves. Without an end marker the result is never
+ * `exited`, because the server can report exit code 0 for an interrupted command.
  */
 export function converse(
   channel: ShellChannel,
@@ -86,20 +92,26 @@ export function converse(
       if (stdout.status !== null) return ended();
       setTimeout(() => settle({ kind: isLost ? "lost" : "no-frame" }), lossIsKnownMs);
     });
-    // Where a password may still be asked for, the input stays open until the channel is closed.
+    // Keep stdin open if sudo may still prompt for a password.
     if (parts.password === undefined) channel.end(script);
     else channel.write(script);
   });
 }
 
-/** The shell tells a signal as 128 and its number, and a program it could not start as 126 or 127. */
+/**
+ * Interprets a shell exit status. 128 plus a signal number means killed, and 126 or 127 means that the program could
+ * not be started.
+ */
 export function endingOf(code: number): Ending {
   if (code === 126 || code === 127) return { kind: "start-failed", code };
   const signal = signalOf(code - 128);
   return signal === null ? { kind: "exited", code } : { kind: "killed", signal };
 }
 
-/** Sees the prompt in the bytes of stderr, however they are cut, and answers it; the deadline stands still while a person thinks. */
+/**
+ * Returns a stderr listener that detects sudo's prompt, even across chunks, and answers it. The timeout is paused while
+ * waiting for the user.
+ */
 export function promptWatch(
   parts: Pick<ConversationParts, "nonce" | "password">,
   channel: ShellChannel,

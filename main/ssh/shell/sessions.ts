@@ -11,18 +11,24 @@ import { SshError } from "../ssh-error";
 import type { Connection, ShellChannel } from "../transport";
 import { within } from "../within";
 
-/** The sessions of one connection: one for the shell worker, the others for commands, no more at once than the server takes. */
+/**
+ * Manages the sessions of one connection, within the server's limit. One session is for the persistent shell and the
+ * others are for commands.
+ */
 export interface Sessions {
-  /** A session of its own. Rejects with SshError; nothing was sent then. */
+  /** Opens a new session. Rejects with SshError, in which case nothing was sent. */
   open(signal: AbortSignal): Promise<ShellChannel>;
-  /** Begins the shell worker, with a timeout of its own. Rejects with SshError. */
+  /** Starts the persistent shell, with its own timeout. Rejects with SshError. */
   begin(): Promise<unknown>;
-  /** Asks the shell worker, begun anew when it was given up; what was not sent before that is asked of the next, within one deadline. */
+  /**
+   * Runs a script in the persistent shell, starting a new shell if the last one was abandoned. A script that was not
+   * yet sent is retried there under the same deadline.
+   */
   read(script: string, limits: Limits): Promise<Output>;
-  /** How many the server is thought to take. */
+  /** The estimated number of sessions that the server allows. */
   readonly places: number;
   readonly taken: number;
-  /** What waits for an answer is told `error`. */
+  /** Closes the persistent shell. Pending requests are rejected with `error`. */
   close(error?: SshError): void;
 }
 
@@ -37,11 +43,17 @@ export function createSessions(
     readonly node: string;
     readonly clock: Clock;
     readonly newNonce: () => string;
-    /** Shells that may still be on the node though nobody needs them. */
+    /** Abandoned shells that may still be running on the node. */
     readonly abandoned: Set<ShellProcess>;
-    /** When those are tried to be ended; of the node, like them, and no matter of one connection. */
+    /**
+     * The backoff for attempts to kill abandoned shells. Like the shells, it belongs to the node and outlives any one
+     * connection.
+     */
     readonly endings: Backoff;
-    /** The server gives no session though none is open: it counts shells that it does not end, and would count them as long as this connection lives. */
+    /**
+     * Called if the server refuses new sessions although none is in use. It is still counting hung shells, and will do
+     * so until this connection closes.
+     */
     readonly onExhausted: (error: SshError) => void;
   },
   places?: number,
@@ -50,7 +62,10 @@ export function createSessions(
   let worker: ShellWorker | null = null;
   let beginning: Promise<ShellWorker> | null = null;
 
-  /** Where one session is all the server takes, a worker that has nothing to do makes room; it is begun anew when next needed. */
+  /**
+   * If the server allows only one session, closes the idle persistent shell to free it. The shell is restarted when
+   * next needed.
+   */
   function makeRoom(): void {
     if (worker?.isIdle !== true || room.places > 1) return;
     worker.close();
@@ -58,12 +73,12 @@ export function createSessions(
   }
 
   let isEnding = false;
-  /** Given up on this connection and not ended yet: each takes a session that is of no use to anybody. */
+  /** Shells abandoned on this connection and not yet killed. Each still occupies a session. */
   const stuck = new Set<ShellProcess>();
-  /** Open, and of use to somebody. */
+  /** The channels that are open and in use. */
   const used = new Set<ShellChannel>();
 
-  /** True where nothing but shells that were given up is left in the room that the server gives. */
+  /** Returns true if abandoned shells occupy all the sessions that the server allows. */
   function isExhausted(): boolean {
     return stuck.size > 0 && used.size === 0 && room.places <= stuck.size;
   }
@@ -73,7 +88,10 @@ export function createSessions(
     throw error;
   }
 
-  /** A session closed here still counts on the server until its shell is gone. Nothing was sent yet, so asking again is safe. */
+  /**
+   * Opens a session, retrying if refused, because the server counts a closed session until its shell has exited.
+   * Retrying is safe, because nothing has been sent.
+   */
   async function open(signal: AbortSignal): Promise<ShellChannel> {
     for (let refusals = 1; ; refusals += 1) {
       makeRoom();
@@ -101,7 +119,10 @@ export function createSessions(
     }
   }
 
-  /** Shared by all who wait for it, so no deadline of one of them ends it. */
+  /**
+   * Starts the persistent shell. It has its own timeout, because several callers with different deadlines may be
+   * waiting for it.
+   */
   async function begin(): Promise<ShellWorker> {
     const channel = await open(AbortSignal.timeout(workerPatienceMs)).catch((error: unknown) => {
       throw error instanceof SshError
@@ -142,7 +163,7 @@ export function createSessions(
     }
   }
 
-  /** Shells that were given up in the middle of a read, on this connection or an earlier one. Never rejects. */
+  /** Kills the shells that were abandoned during a read, on this connection or an earlier one. Never rejects. */
   async function endAbandoned(): Promise<void> {
     isEnding = true;
     const link = { isLost: false };
@@ -156,7 +177,7 @@ export function createSessions(
         const script = framed(endingScript(shell), nonce);
         const heard = { clock, nonce, startedAtMs, onLost: connection.onLost };
         const { ending } = await converse(channel, script, endingLimits, heard);
-        // One that does not end stays on the list, for the next time, and keeps none of the others there.
+        // A shell that could not be killed stays on the list for the next attempt, and does not delay the others.
         if (ending.kind !== "exited" || ending.code !== 0) {
           parts.endings.failed();
           continue;
@@ -166,7 +187,8 @@ export function createSessions(
         stuck.delete(shell);
       }
     } catch {
-      // No session was to be had. Their reads were told long ago, and nobody waits for their end. A new connection tries at once.
+      // No session was available. The error is ignored, because no caller is waiting. If the connection was lost, the
+      // next one retries without backoff.
       if (!link.isLost) parts.endings.failed();
     } finally {
       stopListening();
@@ -180,7 +202,7 @@ export function createSessions(
     read: async (script, limits) => {
       const askedAtMs = parts.clock.monotonicMs();
       try {
-        // A worker keeps the deadline by itself, so that the usual read costs one timer and no signal.
+        // The worker enforces the deadline itself, so an ordinary read needs one timer and no abort signal.
         if (worker?.isUsable === true) return await worker.read(script, limits);
       } catch (error) {
         if (!(error instanceof NeverSent)) throw error;

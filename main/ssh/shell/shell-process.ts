@@ -1,12 +1,15 @@
-/** Which process a shell is, as it said itself. Its number may be another's by now; with when it began, and in which run of the node, it is its own. */
+/** Identifies a shell process. A PID can be reused, so it is combined with the start time and the node's boot ID. */
 export interface ShellProcess {
   readonly bootId: string;
   readonly pid: number;
-  /** Clock ticks since the node started. */
+  /** The process start time, in clock ticks since boot. */
   readonly startTicks: number;
 }
 
-/** A shell says who it is by builtins alone; one without /proc says nothing, nor does one whose /proc numbers processes of another namespace. */
+/**
+ * Builds a script of builtins that prints the shell's process identity. It prints nothing if /proc is missing or
+ * belongs to another PID namespace.
+ */
 export function introduction(mark: string): string {
   const read =
     'read -r ek_boot </proc/sys/kernel/random/boot_id && read -r ek_self </proc/self/stat && [ "${ek_self%% *}" = $$ ]';
@@ -14,7 +17,7 @@ export function introduction(mark: string): string {
 }
 
 /**
- * Pure. Finds the introduction in what a shell printed; null where it is not, or not whole.
+ * Parses the process identity from a shell's output. Returns null if it is missing or incomplete. For example:
  * ```
  * 5f0c…=0f1c2d3e-… 4711 (sh) S 4710 4711 4711 0 -1 4194560 118 0 0 0 0 0 0 0 20 0 1 0 8812345 2510848 …
  * ```
@@ -26,12 +29,15 @@ export function introducedIn(text: string, mark: string): ShellProcess | null {
   return found === null ? null : { bootId: found[1] ?? "", pid: Number(found[2]), startTicks: Number(found[3]) };
 }
 
-/** Ends that shell, and says `ended`; says `gone` where its number is nobody's or another's. Builtins alone. */
+/**
+ * Builds a script of builtins that kills the given shell and prints `ended`. It prints `gone` if the PID no longer
+ * exists or has been reused.
+ */
 export function endingScript({ bootId, pid, startTicks }: ShellProcess): string {
   return (
     "ek_boot= ek_self=\n" +
     `{ read -r ek_boot </proc/sys/kernel/random/boot_id && read -r ek_self </proc/${pid}/stat; } 2>/dev/null\n` +
-    // After the name in brackets the state is the first word, and when it began the twentieth.
+    // After the process name in parentheses, the state is the first field and the start time is the twentieth.
     "set -f; set -- ${ek_self##*) }\n" +
     `if [ "$ek_boot \${20-}" = "${bootId} ${startTicks}" ]; then kill -KILL ${pid} && echo ended; else echo gone; fi\n`
   );

@@ -7,23 +7,29 @@ import { introducedIn, type ShellProcess } from "./shell-process";
 import { SshError } from "../ssh-error";
 import type { ShellChannel } from "../transport";
 
-/** No greeting is this long: what prints on and on before the first answer would only hold everybody until the deadline. */
+/**
+ * The maximum output before the first response. No login banner is this long, and endless output would block all
+ * requests until their deadlines.
+ */
 const longestNoiseBytes = 1 << 20;
 
-/** The shell was given up before this was sent to it: whoever asked may ask the next one. */
+/** Thrown if the shell was abandoned before the request was sent, so the caller may safely retry in a new shell. */
 export class NeverSent extends Error {}
 
-/** Characters of what came before the first answer; a shell introduces itself in fewer. */
+/**
+ * How many characters of the output before the first response are retained. The shell's identity line is shorter than
+ * this.
+ */
 const longestNoise = 1_000;
 
-/** The one long-lived sh of a node. Requests are answered one after another; none starts a process. */
+/** A node's persistent shell. It runs requests one at a time, and none of them starts a process. */
 export interface ShellWorker {
-  /** Keeps the deadline, also for what waits in the line. Rejects with SshError, or with NeverSent. */
+  /** Runs a script. The deadline includes time spent in the queue. Rejects with SshError or NeverSent. */
   read(script: string, limits: Limits): Promise<Output>;
   readonly isUsable: boolean;
-  /** True while nothing is asked of it. */
+  /** True if no request is running or queued. */
   readonly isIdle: boolean;
-  /** What waits for an answer is told `error`. */
+  /** Closes the shell. Pending requests are rejected with `error`. */
   close(error?: SshError): void;
 }
 
@@ -36,29 +42,35 @@ interface Request {
   readonly timer: NodeJS.Timeout;
 }
 
-/** More scripts than a node's members ask for; beyond that the shell is told anew, under the names it knows. */
+/**
+ * The maximum number of scripts cached as shell functions, which is more than a node normally needs. Beyond it,
+ * function names are reused.
+ */
 const mostTold = 64;
 
-/** Takes over a channel on which the launcher was just executed. */
+/** Creates a shell worker on a channel where the launcher has just been started. */
 export function createShellWorker(
   channel: ShellChannel,
   parts: {
     readonly node: string;
     readonly clock: Clock;
     readonly newNonce: () => string;
-    /** Called when the last request was answered. */
+    /** Called when the last queued request has completed. */
     readonly onIdle: () => void;
-    /** Called when it was given up in the middle of a read: on the node it stays until what it waits for is over, or somebody ends it. */
+    /**
+     * Called if the shell is abandoned during a read. It keeps running on the node until the read returns or it is
+     * killed.
+     */
     readonly onAbandoned: (shell: ShellProcess) => void;
   },
 ): ShellWorker {
   const queue: Request[] = [];
-  /** The name under which the shell was told each script. */
+  /** Maps each script to the name of the shell function that it was defined as. */
   const told = new Map<string, string>();
   let current: { request: Request; reader: FrameReader } | null = null;
   let ended: SshError | NeverSent | null = null;
   let stderrTail = "";
-  /** What came on stdout before the first answer: a shell that is none says why there. */
+  /** The stdout received before the first response. If the login shell is unusable, this usually explains why. */
   let noise = "";
   let noiseBytes = 0;
   let hasAnswered = false;
@@ -71,7 +83,8 @@ export function createShellWorker(
     if (current?.reader.push(chunk) === true) finish();
     else if (current?.reader.hasStarted !== true) hear(chunk);
   });
-  // Login scripts may print here; it must be drained or the channel stalls, and it tells why a shell is unusable.
+  // stderr must be drained or the channel stalls. Login scripts may print here, which can explain why a shell is
+  // unusable.
   channel.stderr.on("data", (chunk: Buffer) => {
     stderrTail = (stderrTail + chunk.toString("utf8")).slice(-500);
     hear(chunk);
@@ -87,7 +100,7 @@ export function createShellWorker(
   function note(text: string): void {
     noise += text;
     shell ??= introducedIn(noise, mark);
-    // It is no reason why a shell is unusable.
+    // Remove the identity line, so that it does not appear in an error message.
     if (shell !== null) noise = noise.replace(new RegExp(`\\n${mark}=.*\\n`), "");
     noise = noise.slice(-longestNoise);
   }
@@ -113,7 +126,7 @@ export function createShellWorker(
       if (shell !== null) parts.onAbandoned(shell);
       return;
     }
-    // Its time went by in the line; nothing was sent, so the stream is as good as before.
+    // The request timed out while queued. Nothing was sent, so the shell is still usable.
     clearTimeout(request.timer);
     queue.splice(queue.indexOf(request), 1);
     request.reject(error);
@@ -146,7 +159,10 @@ export function createShellWorker(
     next();
   }
 
-  /** After an answer that did not come in time the stream's state is unknown: the worker is given up whole. `waiting` is for what was not sent. */
+  /**
+   * Shuts down the worker, for example after a timeout leaves the stream in an unknown state. Requests that were not
+   * yet sent are rejected with `waiting`.
+   */
   function end(error: SshError, waiting: SshError | NeverSent = error): void {
     if (ended !== null) return;
     ended = waiting;

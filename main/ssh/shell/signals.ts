@@ -1,4 +1,4 @@
-/** Signals of Linux by their numbers; the desktop's own numbers may differ. */
+/** Linux signal names in numeric order. The local operating system may number them differently. */
 const signals = [
   "HUP",
   "INT",
@@ -33,7 +33,7 @@ const signals = [
   "SYS",
 ] as const;
 
-/** The name of a signal without SIG; null where there is none of that number. */
+/** Returns a signal's name without the SIG prefix, or null if the number is not a signal. */
 export function signalOf(number: number): string | null {
   return signals[number - 1] ?? null;
 }

@@ -1,8 +1,9 @@
 import { quote } from "../quote";
 
-// Each relay takes ROOT PATH MARK, connects to the socket, prints the mark and then copies bytes in both directions.
-// In a container the relay changes its root, because /var/run is an absolute link that would otherwise lead to the host's socket.
-// It then becomes the socket's owner, which is the account that peer authentication admits.
+// Each relay program takes the arguments ROOT PATH MARK, connects to the socket, prints the marker and then copies
+// bytes in both directions. For a container it calls chroot first, because /var/run is an absolute symlink that would
+// otherwise lead to the host's socket. It then switches to the socket's owner, the account that peer authentication
+// accepts.
 
 const perlRelay = String.raw`use Socket; my ($root, $path, $mark) = @ARGV;
 if ($root ne "/") { chroot($root) && chdir("/") or die "$!\n"; my @file = stat($path) or die "$!\n"; ($<, $>) = @file[4, 4]; }
@@ -27,7 +28,10 @@ while True:
   if not data: sys.exit()
   while data: data = data[os.write(1 if source else server.fileno(), data):]`;
 
-/** Debian always has Perl. RHEL 8 has platform-python, RHEL 7 python, and later releases python3. */
+/**
+ * The interpreters to try for the relay. Debian always has Perl, RHEL 7 has python, RHEL 8 has platform-python, and
+ * later releases have python3.
+ */
 export const relayPrograms = ["perl", "python3", "/usr/libexec/platform-python", "python"] as const;
 
 /**

@@ -4,10 +4,10 @@ import { quote } from "../quote";
 import { SshError, type SshErrorKind } from "../ssh-error";
 
 /**
- * Makes sudo ready for one command: `ek_ticket <nonce> <words of sudo -l>` is true when the very command may now be run by
- * `sudo -n` from this shell. A password is asked for by a prompt nobody can foresee and read from descriptor 3; sudo writes to
- * descriptor 4. Where nothing asks for one (NOPASSWD, or a ticket that holds) nothing is asked. A ticket of a shell without a
- * terminal belongs to that shell, so this and the command must share one.
+ * A shell function that authenticates with sudo for one command. `ek_ticket <nonce> <arguments for sudo -l>` succeeds
+ * if this shell may now run that command with `sudo -n`. If a password is needed, sudo prints an unpredictable prompt
+ * to descriptor 4 and reads from descriptor 3. There is no prompt with NOPASSWD or cached credentials. Without a
+ * terminal, sudo caches credentials per parent shell, so the command must run in the same shell.
  */
 export const ticketFunction = `ek_ticket() {
   nonce=$1
@@ -24,27 +24,30 @@ export const ticketFunction = `ek_ticket() {
   return 1
 }`;
 
-/** The prompt that is answered; any other text that asks for something is not. */
+/** Returns the sudo prompt that Evenkeel answers with a password. Any other prompt is ignored. */
 export function promptOf(nonce: string): string {
   return `${nonce}?`;
 }
 
-/** The words that `sudo -l` is asked about a command with. */
+/** Builds the arguments for `sudo -l` that check whether a command is allowed. */
 export function listingOf(command: Command): string {
   return quote(["-u", command.runAs ?? "root", "--", ...command.argv]);
 }
 
 export interface SudoPasswords {
-  /** The password of a login's account; null when the person gave none. `attempt` counts from 1 and says that the last was wrong. */
+  /**
+   * Returns the sudo password of a login account, or null if the user gave none. `attempt` starts at 1; a higher value
+   * means that the previous password was wrong.
+   */
   password(node: string, account: string, attempt: number): Promise<string | null>;
-  /** Whether the last one was right; a wrong one is asked for again. */
+  /** Records whether the last password was correct. A wrong password is discarded, so the user is prompted again. */
   judge(node: string, account: string, isRight: boolean): void;
 }
 
-/** Two wrong passwords are a slip, a third may lock the account. */
+/** Only two attempts are made, because a third wrong password may lock the account. */
 export const sudoAttempts = 2;
 
-/** Asked of the person once a session and kept in memory only. */
+/** Creates the sudo password cache. The user is prompted once per session, and passwords are held in memory only. */
 export function createSudoPasswords(prompter: Prompter): SudoPasswords {
   const known = new Map<string, { readonly secret: string; readonly judged: Judged | undefined }>();
   const asking = new Map<string, Promise<string | null>>();
@@ -79,7 +82,8 @@ export function createSudoPasswords(prompter: Prompter): SudoPasswords {
 }
 
 /**
- * What sudo says when it does not run a command, in the C locale:
+ * Maps sudo's error messages in the C locale to error kinds. The last example comes from the shell, if sudo is not
+ * installed:
  * ```
  * sudo: a password is required
  * sudo: no password was provided
@@ -87,7 +91,7 @@ export function createSudoPasswords(prompter: Prompter): SudoPasswords {
  * Sorry, user evk may not run sudo on db-1.
  * Sorry, user evk is not allowed to execute '/usr/bin/id' as root on db-1.
  * sudo: sorry, you must have a tty to run sudo
- * sudo: command not found          (of the shell: no sudo here)
+ * sudo: command not found
  * ```
  */
 const problems: readonly (readonly [RegExp, SshErrorKind])[] = [
@@ -98,14 +102,17 @@ const problems: readonly (readonly [RegExp, SshErrorKind])[] = [
   [/password is required|no password was/, "sudo-password-missing"],
 ];
 
-/** Whether the password given for a command was right: it was where the command ran. Null where neither is seen. */
+/**
+ * Returns true if a read-only command ran, so its sudo password was correct, and false if sudo rejected the password.
+ * Returns null if the output shows neither.
+ */
 export function wasRightForRead({ ending, stderr }: Output): boolean | null {
   if (ending.kind !== "exited" && ending.kind !== "killed" && ending.kind !== "start-failed") return null;
   if (/^sudo: \d+ incorrect password attempts?$/m.test(stderr)) return false;
   return problems.some(([pattern]) => pattern.test(stderr)) ? null : true;
 }
 
-/** As above, of a command that changes a node. */
+/** Returns whether sudo accepted the password for a durable command, or null if its state does not show this. */
 export function wasRightForChange(state: DurableState): boolean | null {
   switch (state.kind) {
     case "alive":
@@ -121,7 +128,7 @@ export function wasRightForChange(state: DurableState): boolean | null {
   }
 }
 
-/** The error for a command that sudo did not run; its remedy is the very line that would let it. */
+/** Creates the error for a command that sudo refused. It includes the sudoers line that would allow the command. */
 export function sudoError(node: string, account: string, command: Command, said: string): SshError {
   const kind = problems.find(([pattern]) => pattern.test(said))?.[1] ?? "sudo-refused";
   return new SshError(kind, node, {
@@ -132,19 +139,20 @@ export function sudoError(node: string, account: string, command: Command, said:
   });
 }
 
-/** True for what sudo says instead of running a command without a password. */
+/** Returns true if sudo refused to run a command because it needs a password. */
 export function asksForPassword(stderr: string): boolean {
   return /^sudo: a password is required$/m.test(stderr);
 }
 
 /**
- * The lines that let an account run exactly these commands without a password, for a file in /etc/sudoers.d. A program without a
- * path is looked for where sudo looks by its `secure_path`, and is written as one below /usr/bin; correct it where it lies elsewhere.
+ * Builds the lines for a file in /etc/sudoers.d that let an account run exactly these commands without a password. sudo
+ * finds a program without a path through `secure_path`; the rule assumes /usr/bin and must be corrected if the program
+ * is elsewhere.
  */
 export function sudoersFor(account: string, commands: readonly Command[]): string {
   const lines = commands.map(({ argv: [program, ...words], runAs }) => {
     const path = program.startsWith("/") ? program : `/usr/bin/${program}`;
-    // A command named without words would be allowed with any; `""` allows none.
+    // In sudoers, a command without arguments allows any arguments, while `""` allows none.
     const rest = words.length === 0 ? '""' : words.map(sudoersWord).join(" ");
     return `${account} ALL=(${runAs ?? "root"}) NOPASSWD: ${sudoersWord(path)} ${rest}`;
   });
@@ -152,9 +160,9 @@ export function sudoersFor(account: string, commands: readonly Command[]): strin
 }
 
 /**
- * Escapes what sudoers(5) reads as its own: separators, and the wildcards of its patterns; a backslash is read twice, by the file's
- * reader and by the pattern. What a rule cannot say (a line break, a space at its end, `^`, which would begin a regular expression)
- * becomes `?`, any one character.
+ * Escapes the separators and wildcards of sudoers(5). Backslashes are escaped twice, for the file parser and for the
+ * pattern matcher. A character that a rule cannot express (a newline, a trailing space, or `^`, which starts a regular
+ * expression) becomes the wildcard `?`.
  */
 function sudoersWord(word: string): string {
   return word

@@ -3,8 +3,9 @@ import { chmod, open, readdir, readFile, unlink, writeFile } from "node:fs/promi
 import { join } from "node:path";
 
 /**
- * The program ssh runs for every question. The question is left in a file of the connection's private directory; the answer comes
- * through a pipe with a name there, never through a file, an argument or the environment. A line that does not begin with `+` is a no.
+ * The askpass helper that ssh runs for every prompt. It writes the prompt to a file in the connection's private
+ * directory and reads the response from a named pipe there, so the secret never appears in a file, an argument or the
+ * environment. A response that does not start with `+` declines the prompt.
  */
 const helperText = `#!/bin/sh
 umask 077
@@ -19,23 +20,26 @@ case $answer in
 esac
 `;
 
-/** A question that a helper waits on. */
+/** A prompt for which an askpass helper is awaiting a response. */
 export interface OpenQuestion {
   readonly prompt: string;
-  /** `none`: something to be done elsewhere, such as touching a key; ssh ends the helper itself when it is done. */
+  /**
+   * The kind of response needed. `none` is a notice, such as a request to touch a security key; ssh stops the helper
+   * itself afterwards.
+   */
   readonly wants: "secret" | "confirm" | "none";
-  /** Hands the answer over; null is a no. */
+  /** Sends the response to the helper. Null declines the prompt. */
   answer(line: string | null): Promise<void>;
 }
 
 export interface Askpass {
-  /** What ssh must find in its environment. */
+  /** The environment variables that ssh needs in order to use the helper. */
   readonly environment: Readonly<Record<string, string>>;
-  /** The questions put since the last look. */
+  /** Returns the prompts that have appeared since the last call. */
   look(): Promise<readonly OpenQuestion[]>;
 }
 
-/** Puts the helper into `directory`, which nobody else may enter. */
+/** Installs the askpass helper in `directory`, which must be accessible only to the current user. */
 export async function placeAskpass(directory: string): Promise<Askpass> {
   const helper = join(directory, "askpass");
   await writeFile(helper, helperText, { mode: 0o700 });
@@ -49,7 +53,7 @@ export async function placeAskpass(directory: string): Promise<Askpass> {
   };
 }
 
-// 4711.question-secret
+// Reads and deletes a prompt file, which has a name such as `4711.question-secret`.
 async function openQuestion(directory: string, name: string): Promise<OpenQuestion> {
   const [pid = "", kind = ""] = name.split(".question-");
   const prompt = await readFile(join(directory, name), "utf8");
@@ -58,10 +62,11 @@ async function openQuestion(directory: string, name: string): Promise<OpenQuesti
     prompt,
     wants: kind === "confirm" || kind === "none" ? kind : "secret",
     answer: async (line) => {
-      // Opened for reading too, or the open would fail before the helper has opened its end.
+      // Open the pipe read-write, because a write-only open fails if the helper has not opened its end yet.
       const handle = await open(join(directory, `${pid}.answer`), constants.O_RDWR | constants.O_NONBLOCK);
       await handle.write(line === null ? "-\n" : `+${line}\n`);
-      // Closed only when the helper has read it: a pipe that nobody holds forgets.
+      // Keep the pipe open until the helper has had time to read it, because its data is lost when no process has it
+      // open.
       setTimeout(() => void handle.close(), answerHeldMs).unref();
     },
   };

@@ -5,29 +5,29 @@ import { messages, muxHello, muxPacket, muxProxy, muxProxyAgreed, muxVersion } f
 import { PacketCutter, proxyPacket, readProxyPacket } from "./system-ssh-wire";
 import { WireReader, wireString, wireUint32 } from "../keys/wire-form";
 
-/** Why a channel was not opened, in the server's words. */
+/** Thrown if the server refuses a channel. The message is the reason that the server gave. */
 export class ChannelRefused extends Error {}
 
-/** The master is gone before the channel was open. */
+/** Thrown if the ssh master process exits before the channel is open. */
 class ProxyGone extends Error {}
 
-/** The channels of one master `ssh`, spoken over its control socket: no process of the desktop's own is started for any of them. */
+/** Opens channels through the control socket of an ssh master process, without starting a local process for each. */
 export interface ProxiedChannels {
   /** Opens a session and starts `command` in it. Rejects with ChannelRefused. */
   session(command: string): Promise<ShellChannel>;
-  /** Rejects with ChannelRefused. */
+  /** Opens a forwarded TCP connection. Rejects with ChannelRefused. */
   tcp(host: string, port: number): Promise<ShellChannel>;
-  /** Rejects with ChannelRefused. */
+  /** Opens a forwarded Unix socket connection. Rejects with ChannelRefused. */
   unixSocket(path: string): Promise<ShellChannel>;
-  /** Ends all of them, once it is known why the link is gone. */
+  /** Closes all channels. Called once the reason for the connection loss is known. */
   abandon(): void;
 }
 
-/** What the other side may send before it is told that more may come. */
+/** The SSH channel window: how many bytes the peer may send before it needs a window adjustment. */
 const windowBytes = 2 * 1024 * 1024;
 const packetBytes = 32 * 1024;
 
-/** Agrees with a master that it be a proxy; `ended` is told once when the socket is gone after that. */
+/** Switches an ssh master's control socket to proxy mode. `ended` is called once, when the socket closes. */
 export async function openProxy(socket: Socket, ended: (problem: string) => void): Promise<ProxiedChannels> {
   const cutter = new PacketCutter();
   const channels = new Map<number, ProxiedChannel>();
@@ -41,13 +41,13 @@ export async function openProxy(socket: Socket, ended: (problem: string) => void
     socket.destroy();
     ended(problem);
   };
-  // Each channel that waits for room listens.
+  // Remove the listener limit, because every channel that is blocked on a write listens for `drain`.
   socket.setMaxListeners(0);
   socket.on("data", (chunk: Buffer) => {
     try {
       for (const packet of cutter.push(chunk)) receive(packet);
     } catch {
-      // Nothing of it can be believed, whatever was wrong with it.
+      // After any parse error, the rest of the stream cannot be trusted.
       over("ssh/system-ssh.not-its-protocol");
     }
   });
@@ -109,13 +109,13 @@ export async function openProxy(socket: Socket, ended: (problem: string) => void
   };
 }
 
-/** One channel as a stream: what the node sends is read, what is written the node gets, both no faster than either side takes it. */
+/** One SSH channel as a duplex stream, with flow control in both directions. */
 class ProxiedChannel extends Duplex implements ShellChannel {
   readonly stderr = new Readable({ read: () => this.credit() });
   private remoteId = -1;
   private remoteWindow = 0;
   private remotePacketBytes = packetBytes;
-  /** Bytes read since the other side was last told that more may come. */
+  /** The bytes received since the last window adjustment was sent. */
   private takenBytes = 0;
   private blocked: (() => void) | null = null;
   private isClosing = false;
@@ -131,7 +131,7 @@ class ProxiedChannel extends Duplex implements ShellChannel {
     this.answered = opened;
   }
 
-  /** Asks for a command; answered by success or failure of the request. */
+  /** Sends an `exec` request. Resolves if the server accepts it, and rejects otherwise. */
   execute(command: string): Promise<void> {
     return new Promise((resolve, reject) => {
       this.answered = (error) => {
@@ -143,7 +143,7 @@ class ProxiedChannel extends Duplex implements ShellChannel {
     });
   }
 
-  /** Takes a message of the other side; `over` when nothing more can come for this channel. */
+  /** Handles a message from the peer. Returns `over` if no more messages can arrive for this channel. */
   receive(message: number, body: WireReader): "open" | "over" {
     switch (message) {
       case messages.openConfirmation:
@@ -178,7 +178,7 @@ class ProxiedChannel extends Duplex implements ShellChannel {
         return "open";
       case messages.request:
         body.string();
-        // An exit status decides nothing here; a question that awaits an answer gets a no.
+        // Channel requests, including the exit status, are ignored. A request that expects a reply is refused.
         if (body.byte() !== 0) this.send(messages.failure);
         return "open";
       case messages.close:
@@ -190,7 +190,7 @@ class ProxiedChannel extends Duplex implements ShellChannel {
     }
   }
 
-  /** Ends it without another word to the other side. What was read before is still handed out. */
+  /** Closes the channel without notifying the peer. Data that was already received is still delivered. */
   lost(error: Error): void {
     this.isClosing = true;
     this.answer(error);
@@ -210,7 +210,7 @@ class ProxiedChannel extends Duplex implements ShellChannel {
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: (error?: Error | null) => void): void {
-    // The end of the channel is told by its close, not by the write that came too late.
+    // Discard a write on a closing channel without an error, because the close event reports the end.
     if (this.isClosing) return done();
     const room = Math.min(this.remoteWindow, this.remotePacketBytes);
     if (room === 0) {

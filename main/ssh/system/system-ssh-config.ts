@@ -4,8 +4,8 @@ import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError } from "../ssh-error";
 
 /**
- * Settings that hold for the target and for every jump host, whatever the person's config says: what would open a door from the
- * node to the desktop, leave it a ticket, bind a port here, run a program after the login, or keep a dead link.
+ * Settings forced for the target and every jump host, overriding the user's config. They prevent the node from reaching
+ * back to this computer or receiving a Kerberos ticket, prevent local ports and commands, and detect dead connections.
  */
 const always = [
   "ForwardAgent no",
@@ -23,12 +23,16 @@ const always = [
   "LogLevel DEBUG1",
 ];
 
-/** A name goes into a config file and, from there, through ssh into a jump host's command line. */
+/**
+ * The characters allowed in a host name. Names are written to a config file, and ssh passes them on in a jump host's
+ * command line.
+ */
 const plainName = /^[A-Za-z0-9_.:%+[\]][A-Za-z0-9_.:%+[\]-]*$/;
 
 /**
- * The text of a config that reads the person's own after what must win over it. The host key check cannot be switched off on any
- * hop: the target's strictness is given on the command line, a jump host's here. Throws SshError on a name ssh would read as more.
+ * Builds an ssh config that sets the forced settings and then includes the user's config. Host key checking cannot be
+ * disabled on any hop: it is set here for jump hosts and on the command line for the target. Throws SshError if a name
+ * contains special characters.
  */
 export function configText(host: string, hops: readonly ResolvedLogin[], configFiles: readonly string[]): string {
   const jumps = hops.map(({ host: hop, strictHostKeyChecking }) => [
@@ -56,7 +60,10 @@ function plain(name: string): string {
   });
 }
 
-/** A name stands for `%r` in commands of the person's own config, which a shell reads: what would mean more to it is refused, as ssh refuses it since 9.6. */
+/**
+ * Rejects a user name that contains shell metacharacters, as ssh does since 9.6, because `%r` expands to it in commands
+ * from the user's config.
+ */
 function plainUser(user: string): string {
   const isPlain = !user.startsWith("-") && !/['"`;&<>|(){}$\s\\\p{Cc}]/u.test(user);
   if (isPlain) return user;
@@ -67,7 +74,7 @@ function plainUser(user: string): string {
   });
 }
 
-// ops@bastion:2222, ssh://bastion, [2001:db8::1]:22
+// Validates a jump host such as `ops@bastion:2222`, `ssh://bastion` or `[2001:db8::1]:22`.
 function plainHop(hop: string): string {
   const [, scheme = "", user, place = ""] = /^(ssh:\/\/)?(?:(.*)@)?([^@]*)$/.exec(hop.trim()) ?? [];
   return `${scheme}${user === undefined ? "" : `${plainUser(user)}@`}${plain(place)}`;
@@ -83,7 +90,7 @@ function included(file: string): string {
   throw new SshError("config-unreadable", "", { where: file, problem: "ssh/config.file-hostile" });
 }
 
-/** The words that name the host and what the login itself says, which win over every config line. */
+/** Builds the ssh arguments for the host and the login's own settings, which override the config. */
 export function loginWords(login: Login): readonly string[] {
   return [
     ...(login.user === undefined ? [] : ["-l", plainUser(login.user)]),
@@ -97,7 +104,7 @@ export function loginWords(login: Login): readonly string[] {
   ];
 }
 
-/** The words that make ssh a master without a session, whose only use is its control socket. */
+/** Builds the arguments that start ssh as a control master with no session, used only through its control socket. */
 export function masterWords(parts: {
   readonly configPath: string;
   readonly controlPath: string;
@@ -120,7 +127,7 @@ export function masterWords(parts: {
 }
 
 /**
- * One answer of `ssh -G`.
+ * Returns the value of one keyword from the output of `ssh -G`. For example:
  * ```
  * hostname 127.0.0.1
  * stricthostkeychecking false
@@ -131,7 +138,10 @@ export function settingOf(printed: string, keyword: string): string | null {
   return line === undefined ? null : line.slice(keyword.length + 1).trim();
 }
 
-/** `no` and `off` are read as `ask`: there is no way to switch the check off. */
+/**
+ * Reads StrictHostKeyChecking from `ssh -G` output. `no` and `off` are treated as `ask`, because host key checking
+ * cannot be disabled.
+ */
 export function strictness(printed: string): "yes" | "ask" | "accept-new" {
   const value = settingOf(printed, "stricthostkeychecking");
   return value === "true" || value === "yes" ? "yes" : value === "accept-new" ? "accept-new" : "ask";

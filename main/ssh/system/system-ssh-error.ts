@@ -10,8 +10,8 @@ interface Seen {
 type Reading = readonly [RegExp, (found: readonly string[]) => Seen];
 
 /**
- * What OpenSSH's client says in English (LC_ALL=C), the first that matches deciding; tried with 9.2. `Host key verification failed.`
- * and an exit code of 255 say nothing by themselves.
+ * Patterns for the OpenSSH client's error messages (LC_ALL=C, tested with 9.2). The first match wins. `Host key
+ * verification failed.` and exit code 255 do not identify a cause on their own. For example:
  * ```
  * ssh: connect to host 127.0.0.1 port 1: Connection refused
  * ssh: Could not resolve hostname nope.invalid: Name or service not known
@@ -39,7 +39,7 @@ export const readings: readonly Reading[] = [
     }),
   ],
   [/^Certificate invalid: (.+)$/m, ([, problem = ""]) => ({ kind: "host-certificate-refused", facts: { problem } })],
-  // Host key ED25519 SHA256:goqx… revoked by file /etc/ssh/revoked
+  // Matches `Host key ED25519 SHA256:goqx… revoked by file /etc/ssh/revoked`.
   [/^Host key .* revoked by file (.+)$/m, ([, where = ""]) => ({ kind: "host-key-revoked", facts: { where } })],
   [
     /^Error checking host key .* in revoked keys file ([^:]+): (.+)$/m,
@@ -77,7 +77,7 @@ export const readings: readonly Reading[] = [
   [/^Unable to negotiate with .*?: (.+)$/m, ([, problem = ""]) => ({ kind: "nothing-agreed", facts: { problem } })],
   [/Connection timed out during banner exchange/, () => ({ kind: "silent", facts: { stage: "ssh/stage.login" } })],
   [/^Timeout, server .* not responding/m, () => ({ kind: "silent", facts: { stage: "ssh/stage.keepalive" } })],
-  // sshd drops a login beyond its limits without a word.
+  // When sshd is over its connection limit, it closes the connection without a message.
   [
     /^kex_exchange_identification: (Connection closed .+|read: Connection reset .+)$/m,
     ([, problem = ""]) => ({ kind: "dropped", facts: { problem } }),
@@ -93,7 +93,7 @@ export const readings: readonly Reading[] = [
   [/Too many authentication failures/, ([said = ""]) => ({ kind: "login-refused", facts: { methods: "–", said } })],
 ];
 
-/** Why a master ssh ended, from what it wrote; the last line it wrote where nothing better is known. */
+/** Determines from its stderr why an ssh master process exited. If no pattern matches, the last line is reported. */
 export function errorOf(stderr: string, login: ResolvedLogin): SshError {
   const said = saidIn(stderr);
   for (const reading of readings) {
@@ -118,7 +118,7 @@ function standardFacts(stderr: string, login: ResolvedLogin): Readonly<Record<st
   return { address: login.hostName, port: login.port, user: login.user, ...presentedKey(stderr) };
 }
 
-/** A server's words are among what ssh says. */
+/** Escapes control characters in message parameters, because ssh's output can include text from the server. */
 function inert(facts: Readonly<Record<string, Fact>>): Readonly<Record<string, Fact>> {
   return Object.fromEntries(
     Object.entries(facts).map(([name, fact]) => [name, typeof fact === "string" ? visible(fact) : fact]),
@@ -126,7 +126,7 @@ function inert(facts: Readonly<Record<string, Fact>>): Readonly<Record<string, F
 }
 
 /**
- * Without the lines that tell of every step, and of settings that this ssh was built without, which it passes over:
+ * Removes debug lines and harmless warnings about options that this ssh build does not support, such as:
  * ```
  * /home/a/.ssh/config line 2: Unsupported option "afstokenpassing"
  * ```
@@ -139,23 +139,28 @@ function saidIn(stderr: string): string {
     .join("\n");
 }
 
-// debug1: Server host key: ssh-ed25519 SHA256:goqxbKKnct94Q0WgXNVhBtEggEzQCwAGUql74W11EwE
+// Extracts the host key from a line such as `debug1: Server host key: ssh-ed25519
+// SHA256:goqxbKKnct94Q0WgXNVhBtEggEzQCwAGUql74W11EwE`.
 function presentedKey(stderr: string): { readonly keyType: string; readonly fingerprint: string } {
   const [, keyType = "", fingerprint = ""] =
     [...stderr.matchAll(/^debug1: Server host key: (\S+) (SHA256:\S+)/gm)].at(-1) ?? [];
   return { keyType, fingerprint };
 }
 
+// ssh reports a successful login with lines such as these:
 // debug1: Authentication succeeded (publickey).
 // Authenticated to 127.0.0.1 ([127.0.0.1]:2222) using "publickey".
 // Authenticated to db-1 (via proxy) using "keyboard-interactive".
-/** How many passwords were taken by a host of this name, as far as what was kept tells; a host behind others is told by its name alone. */
+/**
+ * Counts the successful password logins to a host in the retained stderr. Hosts are matched by name only, because ssh
+ * prints no port for a host behind a proxy.
+ */
 export function passwordsTaken(stderr: string, hostName: string): number {
   const taken = [...stderr.matchAll(/^Authenticated to (\S+) \(.*\) using "(?:password|keyboard-interactive)"/gm)];
   return taken.filter(([, name = ""]) => name.toLowerCase() === hostName.toLowerCase()).length;
 }
 
-/** How many hops of a chain are through, as far as what was kept tells. */
+/** Counts the hops that have authenticated, according to the retained stderr. */
 export function hopsLoggedIn(stderr: string): number {
   return [...stderr.matchAll(/^Authenticated to /gm)].length;
 }

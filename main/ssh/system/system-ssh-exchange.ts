@@ -16,28 +16,34 @@ export interface SystemSshAsks {
   readonly unwanted: AbortSignal;
 }
 
-/** The questions of one login and what came of them. */
+/** Handles the prompts of one login by the system ssh client and tracks their results. */
 export interface Exchange {
-  /** Puts one to the person and hands the answer on. Throws SshError when it was refused: ssh itself would go on with an empty answer. */
+  /**
+   * Shows a prompt to the user and passes the response to ssh. Throws SshError if the user declines, because ssh would
+   * otherwise continue with an empty response.
+   */
   put(question: OpenQuestion): Promise<void>;
-  /** The better reason for a refused login, where the questions tell one. */
+  /** Replaces a generic login failure with a more specific error, if the prompts reveal one. */
   explain(error: SshError): SshError;
-  /** The login holds: the last that was given for it was right. */
+  /** Called when the login has succeeded. Marks the last password and passphrase as correct. */
   keep(): Promise<void>;
-  /** The login came to nothing. */
+  /** Called when the login has failed. Cancels any pending prompts. */
   close(): void;
 }
 
-/** Settings of ssh allow two tries (NumberOfPasswordPrompts). */
+/** Matches the NumberOfPasswordPrompts setting that is passed to ssh. */
 const passphraseAttempts = 2;
 
 export function createExchange(login: ResolvedLogin, asks: SystemSshAsks, master: SshProcess): Exchange {
   const counts = new Map<string, number>();
-  /** Whom to tell of the last passphrase once the login holds; null where it is told already. */
+  /**
+   * The callback to call for the last passphrase if the login succeeds. Null if that passphrase has already been
+   * verified.
+   */
   let lastPassphrase: Promise<Judged | null> = Promise.resolve(null);
   const { secrets } = asks;
   const over = new AbortController();
-  /** A question is withdrawn with its login. */
+  /** Pending prompts are cancelled when the login ends. */
   const prompter: Prompter = { ask: (question) => asks.prompter.ask(question, over.signal) };
   const turns: (() => void)[] = [];
   const passwords = createPasswordTurns(login, { prompter, secrets, said: master.stderr });
@@ -51,7 +57,7 @@ export function createExchange(login: ResolvedLogin, asks: SystemSshAsks, master
     counts.set(open.prompt, earlier + 1);
     const question = questionOf(open.prompt, earlier, login, hopsLoggedIn(master.stderr()));
     const { asked } = question;
-    // ssh would go on to ask about the plain key of a host whose certificate is void.
+    // Fail on an invalid host certificate, because ssh would otherwise offer to trust the host's plain key.
     if (asked.kind === "host-key-unknown" && /^Certificate invalid: /m.test(master.stderr()))
       throw errorOf(master.stderr(), login);
     if (asked.kind === "password") {
@@ -82,7 +88,10 @@ export function createExchange(login: ResolvedLogin, asks: SystemSshAsks, master
     return line;
   }
 
-  /** One login at a time asks for the passphrase of a file; the others wait, and are given what was right. */
+  /**
+   * Returns the cached passphrase of a key file, or null. Only one login at a time prompts for it; the others wait and
+   * reuse the correct one.
+   */
   async function passphraseKnown(file: string, earlier: number): Promise<string | null> {
     if (earlier > 0) return null;
     const done = await secrets.passphraseTurn(file);
@@ -102,7 +111,10 @@ export function createExchange(login: ResolvedLogin, asks: SystemSshAsks, master
     over.abort();
   }
 
-  /** Something to do at a key or a card; ssh goes on by itself when it is done, so nobody waits for the answer, and it is withdrawn then. */
+  /**
+   * Shows a notice, such as a request to touch a security key. It is not awaited, because ssh continues on its own and
+   * the notice is then dismissed.
+   */
   function notify(text: string): void {
     void prompter.ask({ kind: "prompts", node: login.host, title: "", instruction: text, prompts: [] });
   }
@@ -126,13 +138,16 @@ export function createExchange(login: ResolvedLogin, asks: SystemSshAsks, master
   };
 }
 
-/** Whether this passphrase opens the file, which ssh does not say; null where only ssh can try it. */
+/**
+ * Tests whether a passphrase unlocks a key file, because ssh does not report this. Returns null if Evenkeel cannot
+ * parse the file.
+ */
 async function opens(file: string, passphrase: string): Promise<boolean | null> {
   try {
     const reading = await readKeyFile(await keyTextOf(file), Buffer.from(passphrase, "utf8"));
     return reading.kind === "key" ? true : reading.kind === "wrong-passphrase" ? false : null;
   } catch {
-    // Whatever keeps this side from reading the file, ssh tells what it makes of it.
+    // If Evenkeel cannot read the file, leave it to ssh to report any problem.
     return null;
   }
 }
@@ -142,7 +157,10 @@ function fileOf(prompt: string, login: ResolvedLogin): string | null {
   return asked.kind === "passphrase" ? asked.identityFile : null;
 }
 
-/** The line ssh reads. A line feed in a secret would end it early, so such an answer is none. */
+/**
+ * Converts a prompt response into the line that ssh reads. Throws if the prompt was declined, or if the response
+ * contains a newline, which would truncate it.
+ */
 function lineOf({ asked, acceptance }: SshQuestion, answer: Answer, login: ResolvedLogin): string {
   const line =
     answer.kind === "accept"

@@ -6,13 +6,21 @@ import { passwordsTaken } from "./system-ssh-error";
 
 type PasswordAsked = Extract<Parameters<Prompter["ask"]>[0], { kind: "password" }>;
 
-/** The passwords of one login by the system's ssh, under the same limits as those of the built-in client: two wrong ones on the whole fleet. */
+/**
+ * Supplies the passwords for one login by the system ssh client. The same limit applies as for the built-in client: two
+ * wrong passwords across the whole fleet.
+ */
 export interface PasswordTurns {
-  /** The password to hand over, known or asked for. Throws SshError where none may be tried any more, or none was given. */
+  /**
+   * Returns the next password, from the cache or a prompt. Throws SshError if no attempts remain or the user declines.
+   */
   next(asked: PasswordAsked): Promise<string>;
-  /** What became of the last one, as far as ssh itself does not say that it was taken; its turn passes on. */
+  /**
+   * Records the result of the last password and releases the account's password lock. A success reported by ssh
+   * overrides `verdict`.
+   */
   settle(verdict: "accepted" | "refused" | "unknown"): void;
-  /** The connection is over or logged in; a turn that comes later is passed on at once. */
+  /** Called when the login has ended. A password lock that is acquired afterwards is released immediately. */
   close(): void;
 }
 
@@ -20,10 +28,10 @@ interface Held {
   readonly user: string;
   readonly host: string;
   readonly hostName: string;
-  /** How many passwords ssh had said to be taken by then. */
+  /** The number of passwords that ssh had reported as accepted before this attempt. */
   readonly takenBefore: number;
   readonly done: () => void;
-  /** What ssh was given; null before. */
+  /** The password that was passed to ssh, or null if none has been yet. */
   tried: KnownPassword | null;
 }
 
@@ -56,7 +64,8 @@ export function createPasswordTurns(
       const { user, node } = asked;
       const { hostName, port } = login.jumps.find((one) => one.host === node) ?? login;
       const host = `${hostName}:${port}`;
-      // ssh asks again for what was refused; where it asks for another host, the one before was passed.
+      // A repeated prompt for the same host means that the last password was rejected. A prompt for another host means
+      // that it was accepted.
       settle(held?.user === user && held.host === host ? "refused" : "accepted");
       const turn = await secrets.turn(user, host);
       if (isGone()) {
@@ -70,9 +79,9 @@ export function createPasswordTurns(
       if (left <= 0) throw new SshError("password-stopped", node, { user });
       if (known === null) {
         const answer = await prompter.ask({ ...asked, attempt: 1 + secrets.refusals(user) });
-        // Withdrawn with its login: nobody declined.
+        // The prompt was cancelled because the login ended, so this does not count as the user declining.
         if (isGone()) throw new SshError("closed", node);
-        // A line feed would end the line ssh reads early.
+        // Reject a password that contains a newline, because ssh would read only its first line.
         if (answer.kind !== "secret" || answer.secret.includes("\n")) {
           secrets.declined(user);
           throw new SshError("login-cancelled", node, { user });

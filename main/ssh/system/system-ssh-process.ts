@@ -1,15 +1,21 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 
-/** The system's ssh while it runs, and what it said. */
+/** A running ssh process and its captured output. */
 export interface SshProcess {
-  /** Also that of its process group; null when it could not be started. */
+  /** The process ID, which is also its process group ID. Null if the process could not be started. */
   readonly pid: number | null;
   stdout(): string;
   stderr(): string;
-  /** Resolves when it is gone; null when it was ended by a signal or could not be started (then `stderr` tells). */
+  /**
+   * Resolves with the exit code, or with null if the process was killed by a signal or could not be started (see
+   * `stderr`).
+   */
   readonly ended: Promise<number | null>;
-  /** Ends it with all it started: jump hosts, ProxyCommand, an open question. What does not go within two seconds is killed. */
+  /**
+   * Terminates the process and its children, such as jump host clients, a ProxyCommand or an askpass helper. SIGKILL
+   * follows after two seconds.
+   */
   end(): void;
 }
 
@@ -17,8 +23,8 @@ const keptBytes = 64 * 1024;
 const goMs = 2_000;
 
 /**
- * The one place of the core that starts OpenSSH's `ssh` on the desktop, with an argument list and no shell, and the guard below.
- * It leads a process group of its own, so that it has no terminal to ask on and can be ended whole.
+ * Starts the OpenSSH client with an argument list and no shell. No other code in the core starts it. It runs in its own
+ * process group, so that it cannot prompt on a terminal and can be killed with all its children.
  */
 export function startSsh(argv: readonly string[], environment: NodeJS.ProcessEnv): SshProcess {
   const child = spawn("ssh", argv, {
@@ -37,9 +43,11 @@ export function startSsh(argv: readonly string[], environment: NodeJS.ProcessEnv
       stderr += error.message;
       resolve(null);
     });
-    // Not `close`: a background process of the person's own config may keep the pipes for ever.
+    // Listen for `exit` instead of `close`, because a background process started by the user's config may hold the
+    // pipes open forever.
     child.once("exit", (code) => {
-      // A jump host's ssh or a ProxyCommand may outlive it; while one does, no other group can have this number.
+      // Kill any remaining jump host client or ProxyCommand. The process group ID cannot be reused while one of them is
+      // alive.
       if (child.pid !== undefined) signalGroup(child.pid, "SIGKILL");
       setImmediate(() => resolve(code));
     });
@@ -69,7 +77,7 @@ function signalGroup(pid: number, signal: "SIGTERM" | "SIGKILL"): void {
   }
 }
 
-/** What it printed when it ended by itself in time; null when it had to be ended. */
+/** Runs ssh to completion and returns its exit code and output. Returns null if it had to be killed at the timeout. */
 export async function askSsh(
   argv: readonly string[],
   environment: NodeJS.ProcessEnv,
@@ -87,7 +95,8 @@ export async function askSsh(
 }
 
 /**
- * Its input closes with the core, however that ended; then it ends the process groups whose numbers are in the directory, and the directory.
+ * The watchdog script. Its stdin closes when the core process exits for any reason. It then kills the process groups
+ * listed in these files and removes the directory:
  * ```
  * <directory>/<connection>/pid
  * ```
@@ -107,11 +116,14 @@ kill -s KILL -- $groups
 `;
 
 export interface Guard {
-  /** Resolves when it has ended what was left. */
+  /** Tells the watchdog to clean up, and resolves when it has finished. */
   release(): Promise<void>;
 }
 
-/** One shell that outlives a core that was killed, and leaves no master of it behind. Rejects where no shell can be started. */
+/**
+ * Starts a watchdog shell that kills the ssh master processes if the core process is killed. Rejects if the shell
+ * cannot be started.
+ */
 export async function startGuard(directory: string): Promise<Guard> {
   const child = spawn("/bin/sh", ["-c", guardText, "sh", directory], {
     env: { PATH: "/usr/bin:/bin" },
@@ -121,7 +133,7 @@ export async function startGuard(directory: string): Promise<Guard> {
   });
   await once(child, "spawn");
   const ended = once(child, "exit");
-  // The core may end without a word to it: that is what it waits for.
+  // The watchdog must not keep the core process alive, because its job is to wait for that process to exit.
   child.unref();
   child.stdin.on("error", () => undefined);
   return {

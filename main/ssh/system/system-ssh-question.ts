@@ -3,31 +3,31 @@ import type { ResolvedLogin } from "../config/resolved-login";
 
 type Asked = Parameters<Prompter["ask"]>[0];
 
-/** What ssh wants to know, and how an answer is put into the one line it reads. */
+/** A parsed ssh prompt, with the information needed to build the response line. */
 export interface SshQuestion {
   readonly asked: Asked;
-  /** What stands for acceptance; null where the answer is a secret or a reply. */
+  /** The line to send if the user accepts. Null if the prompt expects a secret or a free-text reply. */
   readonly acceptance: string | null;
 }
 
 const keyTypes: Readonly<Record<string, string>> = { ED25519: "ssh-ed25519", RSA: "ssh-rsa", ECDSA: "ecdsa-sha2" };
 
 /**
- * Reads the prompts of OpenSSH's client. A server's own prompts come with `(user@host)` before them since 8.5, so that none can pass
- * for a question of the client.
+ * Parses a prompt from the OpenSSH client. Since 8.5, prompts from the server are prefixed with `(user@host)`, so they
+ * cannot imitate the client's own. For example:
  * ```
  * The authenticity of host '[db-1]:2222 ([10.0.0.5]:2222)' can't be established.
  * ED25519 key fingerprint is SHA256:goqxbKKnct94Q0WgXNVhBtEggEzQCwAGUql74W11EwE.
  * This key is not known by any other names.
  * Are you sure you want to continue connecting (yes/no/[fingerprint])?
- *
  * Enter passphrase for key '/home/a/.ssh/id_ed25519':
  * root@db-1's password:
  * (root@db-1) Password:
  * (root@db-1) Verification code:
  * Enter PIN for ED25519-SK key /home/a/.ssh/id_ed25519_sk:
  * ```
- * `earlier` counts how often the same prompt was put before on this connection, `hopsThrough` the hosts on the way that are logged in.
+ * `earlier` is the number of times this prompt has already appeared on the connection. `hopsThrough` is the number of
+ * hops that have authenticated.
  */
 export function questionOf(prompt: string, earlier: number, login: ResolvedLogin, hopsThrough: number): SshQuestion {
   const attempt = earlier + 1;
@@ -40,7 +40,7 @@ export function questionOf(prompt: string, earlier: number, login: ResolvedLogin
     const address = addressOf(name);
     const node = nodeAt(address, login);
     const keyType = keyTypes[type] ?? type;
-    // The fingerprint is what was shown; ssh compares it with the key itself.
+    // Accept by sending the fingerprint that the user saw, which ssh compares with the actual key.
     return { asked: { kind: "host-key-unknown", node, address, keyType, fingerprint }, acceptance: fingerprint };
   }
   const passphrase = /^Enter passphrase for (?:key )?'(.+)': ?$/.exec(prompt);
@@ -55,7 +55,8 @@ export function questionOf(prompt: string, earlier: number, login: ResolvedLogin
         ? title
         : undefined;
   const hop = asking === undefined ? null : hopOf(asking, login, hopsThrough);
-  // One that names no hop is of another ssh, such as one that a ProxyCommand runs: nothing on this way, and not to be judged by it.
+  // A password prompt that matches no hop comes from another ssh, such as one run by a ProxyCommand. It is shown as a
+  // generic prompt and does not count as a password attempt.
   if (hop !== null) return secret({ kind: "password", node: hop.host, user: hop.user, attempt });
   return secret({ kind: "prompts", node: login.host, title, instruction: "", prompts: [{ text, echo: false }] });
 }
@@ -64,7 +65,7 @@ function secret(asked: Asked): SshQuestion {
   return { asked, acceptance: null };
 }
 
-// db-1, [db-1]:2222
+// Converts a name such as `db-1` or `[db-1]:2222` to `host:port`.
 function addressOf(name: string): string {
   const withPort = /^\[(.+)\]:(\d+)$/.exec(name);
   return withPort === null ? `${name}:22` : `${withPort[1] ?? ""}:${withPort[2] ?? ""}`;
@@ -78,8 +79,8 @@ function nodeAt(address: string, login: ResolvedLogin): string {
 }
 
 /**
- * Who asks for a password is told without its port, in lower case, and by some versions cut off: `%.30s@%.128s`. Of several of one name it
- * is the first that is not logged in; null where it is none.
+ * Finds the hop that a password prompt refers to, or returns null. The prompt has no port, is in lower case, and is
+ * truncated by some versions (`%.30s@%.128s`). If several hops match, the first that has not authenticated is chosen.
  */
 function hopOf(asking: string, login: ResolvedLogin, hopsThrough: number): Pick<ResolvedLogin, "host" | "user"> | null {
   const at = asking.lastIndexOf("@");
@@ -96,7 +97,10 @@ function hopOf(asking: string, login: ResolvedLogin, hopsThrough: number): Pick<
   return named.find((hop) => way.indexOf(hop) >= hopsThrough) ?? named[0] ?? target;
 }
 
-/** Where only ssh itself decides what of the config counts, it may reach a host by another name and as another user than are known here. */
+/**
+ * Returns false if the config has settings that only ssh can evaluate, because ssh may then use a different host name
+ * or user than Evenkeel resolved.
+ */
 function areNamesKnown({ needsSystemSsh: need }: ResolvedLogin): boolean {
   return need?.kind !== "setting" || !(need.keyword === "CanonicalizeHostname" || need.keyword.startsWith("Match "));
 }

@@ -1,11 +1,11 @@
 import { WireReader, wireString, wireUint32 } from "../keys/wire-form";
 
 /**
- * What passes over the control socket of a master `ssh`. First the multiplexing protocol (OpenSSH's PROTOCOL.mux), in packets of
- * a length and a body, until the master has agreed to be a proxy; from then on packets of SSH's connection protocol (RFC 4254),
- * in the clear, each with a byte where padding would be counted:
+ * Constants for the control socket of an ssh master process. The socket first uses OpenSSH's multiplexing protocol
+ * (PROTOCOL.mux), with length-prefixed packets. Once the master switches to proxy mode, it carries unencrypted packets
+ * of the SSH connection protocol (RFC 4254), each with a padding length byte:
  * ```
- * 0000000a 00 5a …    CHANNEL_OPEN
+ * 0000000a 00 5a …   CHANNEL_OPEN
  * ```
  */
 export const muxHello = 0x00000001;
@@ -30,15 +30,18 @@ export const messages = {
   failure: 100,
 } as const;
 
-/** Far above anything a channel of ours lets the other side send; a longer one is not this protocol. */
+/** Far larger than any packet that the channels allow, so a longer packet indicates a protocol error. */
 const longestPacketBytes = 512 * 1024;
 
-/** Cuts a stream of bytes into the packets of either protocol. */
+/** Splits a byte stream into the length-prefixed packets of either protocol. */
 export class PacketCutter {
   private pending: Buffer[] = [];
   private pendingBytes = 0;
 
-  /** The packets that are whole now, without their length. Throws RangeError on a length nobody would send. */
+  /**
+   * Adds a chunk and returns the complete packets, without their length prefixes. Throws RangeError if a length exceeds
+   * the maximum.
+   */
   push(chunk: Buffer): readonly Buffer[] {
     this.pending.push(chunk);
     this.pendingBytes += chunk.length;
@@ -64,17 +67,17 @@ export class PacketCutter {
   }
 }
 
-/** A packet of the multiplexing protocol. */
+/** Builds a packet of the multiplexing protocol. */
 export function muxPacket(...fields: readonly number[]): Buffer {
   return wireString(Buffer.concat(fields.map(wireUint32)));
 }
 
-/** A packet of the connection protocol as the proxy takes it. */
+/** Builds an SSH connection protocol packet for proxy mode. */
 export function proxyPacket(message: number, ...fields: readonly Buffer[]): Buffer {
   return wireString(Buffer.concat([Buffer.from([0, message]), ...fields]));
 }
 
-/** Its message number and what follows it. */
+/** Parses a proxy mode packet into its message number and body. */
 export function readProxyPacket(packet: Buffer): { readonly message: number; readonly body: WireReader } {
   const body = new WireReader(packet);
   body.byte();

@@ -24,34 +24,44 @@ import type { Connection, Facts, Loss, ShellChannel } from "../transport";
 import { TunnelSocket } from "../built-in/tunnel";
 
 export interface SystemSshParts {
-  /** The configs to read, the user's before the system's. */
+  /** The SSH config files to read, with the user's before the system's. */
   readonly configFiles: readonly string[];
-  /** Where a private directory is made: short, because names of Unix sockets are. */
+  /**
+   * The parent of the private working directory. Its path must be short, because Unix socket paths have a length limit.
+   */
   readonly runtimeDirectory: string;
   readonly environment: NodeJS.ProcessEnv;
   readonly platform: NodeJS.Platform;
 }
 
-/** Logins by the system's own OpenSSH client, for what ssh2 has not. */
+/** Connects through the system's OpenSSH client, for features that ssh2 does not support. */
 export interface SystemSsh {
-  /** Throws SshError. `why` says what asks for it, for the message when there is no usable ssh. */
+  /**
+   * Opens a connection, or throws SshError. `why` describes the reason that the system client is needed, for the error
+   * message if it is unavailable.
+   */
   connect(login: Login, resolved: ResolvedLogin, parts: SystemSshAsks, why: Facts): Promise<Connection>;
-  /** Why there is none on this desktop that can be used; null where there is. */
+  /** Returns the reason that the system ssh client cannot be used, or null if it can. */
   unusable(): Promise<Facts | null>;
-  /** Resolves when no process and no file of it is left; its connections are unwanted by then. */
+  /**
+   * Resolves when all ssh processes and their files have been removed. All connections must already have been
+   * cancelled.
+   */
   close(): Promise<void>;
 }
 
 const lookEveryMs = 25;
-/** Beyond the connect: from one hop that is through to the next. */
+/** The time allowed for each hop to authenticate, in addition to the connect timeout. */
 const loginMs = 15_000;
 const configMs = 10_000;
 const lastWordsMs = 500;
 const directoryPrefix = "evenkeel-ssh-";
-/** Since 8.5 a server's prompts can be told from the client's own. */
+/** OpenSSH 8.5 is the first version in which server prompts can be distinguished from the client's own. */
 const oldestVersion = [8, 5] as const;
 
-/** Where its connections keep their files, and who ends them when the core is killed. */
+/**
+ * The directory for the connections' files, and the watchdog that kills their processes if the core process is killed.
+ */
 interface Ground {
   readonly directory: string;
   readonly guard: Guard;
@@ -62,7 +72,7 @@ export function createSystemSsh(parts: SystemSshParts): SystemSsh {
   let lastConnection = 0;
   const living = new Set<Promise<void>>();
 
-  /** What is missing may be there the next time. */
+  /** Returns the runtime, preparing it on first use. A failure is not cached, because ssh may be installed later. */
   async function standing(): Promise<Ground | Facts> {
     ground ??= prepare(parts);
     const found = await ground;
@@ -87,7 +97,7 @@ export function createSystemSsh(parts: SystemSshParts): SystemSsh {
           void gone.finally(() => living.delete(gone));
         });
       } catch (error) {
-        // A master that was started takes it along; one that was not had no use for it.
+        // If the master was started, the directory is removed when it exits. Otherwise remove it here.
         if (!existsSync(pidPathIn(directory))) await rm(directory, { recursive: true, force: true });
         throw error;
       }
@@ -106,7 +116,10 @@ function isGround(found: Ground | Facts): found is Ground {
   return "guard" in found;
 }
 
-/** Why there is no usable ssh here, or where it may work. Ends what a core that fell left behind. */
+/**
+ * Checks the ssh client and creates the working directory, or returns the reason that ssh cannot be used. Also cleans
+ * up after a crashed core process.
+ */
 async function prepare(parts: SystemSshParts): Promise<Ground | Facts> {
   if (parts.platform === "win32") return { problem: "ssh/system-ssh.windows" };
   const asked = await askSsh(["-V"], parts.environment, configMs);
@@ -126,13 +139,17 @@ async function prepare(parts: SystemSshParts): Promise<Ground | Facts> {
   }
 }
 
-/** A core and its guard that fell together cannot end their masters: those are told over their control sockets, and their files removed. */
+/**
+ * Cleans up after a core process that died together with its watchdog. Its ssh masters are terminated through their
+ * control sockets, and their files are removed.
+ */
 async function sweep(runtimeDirectory: string): Promise<void> {
   for (const name of await readdir(runtimeDirectory)) {
     const owner = new RegExp(`^${directoryPrefix}(\\d+)-`).exec(name)?.[1];
     if (owner === undefined || isAlive(Number(owner))) continue;
     const directory = join(runtimeDirectory, name);
-    // Others may write into the directory for temporary files: what is not our own is not touched, nor followed.
+    // The temporary directory may be shared with other users, so skip symlinks and anything that the current user does
+    // not own.
     const found = await lstat(directory).catch(() => null);
     if (found === null || !found.isDirectory() || found.uid !== process.getuid?.()) continue;
     for (const connection of await readdir(directory)) await terminate(controlPathIn(join(directory, connection)));
@@ -145,7 +162,7 @@ function isAlive(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    // EPERM: another user's, and so is the directory.
+    // EPERM means that the process exists and belongs to another user, as does its directory.
     return (error as NodeJS.ErrnoException).code !== "ESRCH";
   }
 }
@@ -162,7 +179,7 @@ function terminate(controlPath: string): Promise<void> {
   });
 }
 
-/** Where the guard looks for the process group to end. */
+/** Returns the path of the PID file from which the watchdog reads the process group to kill. */
 function pidPathIn(directory: string): string {
   return join(directory, "pid");
 }
@@ -194,7 +211,7 @@ async function openMaster(
     ...askpass.environment,
   });
   if (master.pid !== null) writeFileSync(pidPathIn(directory), `${master.pid}\n`);
-  // What cannot be removed now is removed with the directory above it.
+  // A failure to remove the directory is ignored, because its parent is removed later.
   live(master.ended.then(() => rm(directory, { recursive: true, force: true, maxRetries: 3 })).catch(() => undefined));
   const loss = createLoss();
   const exchange = createExchange(resolved, asks, master);
@@ -214,7 +231,10 @@ async function openMaster(
   }
 }
 
-/** The control socket appears when the login is through; until then ssh's questions are put to the person. */
+/**
+ * Waits for the control socket, which appears when the login succeeds. Until then, ssh's prompts are forwarded to the
+ * user.
+ */
 async function untilLoggedIn(parts: {
   readonly controlPath: string;
   readonly askpass: Askpass;
@@ -260,7 +280,7 @@ async function untilLoggedIn(parts: {
 async function proxyOf(controlPath: string, loss: Loss, resolved: ResolvedLogin): Promise<ProxiedChannels> {
   const socket = connectSocket(controlPath);
   return openProxy(socket, (problem) => {
-    // A master that ends says why, a moment after its socket is gone; that is the better reason.
+    // Wait briefly, because an exiting master prints a more specific reason just after its socket closes.
     setTimeout(() => loss.lose(new SshError("link-lost", resolved.host, { problem })), lastWordsMs);
   });
 }
@@ -278,7 +298,7 @@ function connectionOf(channels: ProxiedChannels, login: ResolvedLogin, loss: Los
         (late) => late.close(),
         (resolve, reject) =>
           void channels.session(launcher).then(resolve, (error: unknown) => {
-            // Anything but a refusal is the end of the link, which is told by the loss.
+            // Any other error means that the connection was lost, which the loss listener reports.
             if (error instanceof ChannelRefused)
               reject(new SshError("channel-refused", node, { problem: error.message }));
           }),
@@ -301,7 +321,7 @@ function connectionOf(channels: ProxiedChannels, login: ResolvedLogin, loss: Los
             },
           ),
       ),
-    // Which key logged in is known to ssh alone.
+    // The certificate expiry is unknown, because only ssh knows which key was used.
     certifiedUntil: null,
     onLost: loss.listen,
     close: () => loss.lose(new SshError("closed", node)),

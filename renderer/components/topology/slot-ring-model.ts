@@ -8,7 +8,7 @@ export interface Arc {
 export interface OwnerArcs {
   readonly owner: string;
   readonly slotCount: number;
-  /** Which of the eight ways of drawing an owner has. */
+  /** The index of the fill pattern used for this owner. */
   readonly look: number;
   readonly arcs: readonly Arc[];
 }
@@ -22,7 +22,9 @@ const outer = 86;
 const markOuter = 96;
 export const looks = 8;
 
-/** Pure. Slots as arcs, slot 0 at twelve o'clock, clockwise. An arc thinner than the eye can see is widened, so that none is lost. */
+/**
+ * Converts slot ranges to arcs, clockwise from slot 0 at the top. Very thin arcs are widened so that they stay visible.
+ */
 export function ringOf(map: SlotMap): Ring {
   const arc = (from: number, to: number, low: number, high: number): string => {
     const least = map.slotCount / 720;
@@ -44,9 +46,9 @@ export function ringOf(map: SlotMap): Ring {
   };
 }
 
-/** From and to are parts of the whole turn. */
+/** Returns the SVG path of a ring segment. `from` and `to` are fractions of a full circle. */
 function ringPath(from: number, to: number, low: number, high: number): string {
-  // A whole turn has the same start and end, which SVG draws as nothing.
+  // Stop just short of a full circle, because SVG draws nothing if an arc's start and end coincide.
   const end = Math.min(to, from + 0.9999);
   const point = (turn: number, radius: number): string => {
     const angle = 2 * Math.PI * turn - Math.PI / 2;

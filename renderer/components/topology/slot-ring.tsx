@@ -16,7 +16,7 @@ interface SlotRingProps {
   readonly members: readonly Pick<MemberView, "member" | "role">[];
 }
 
-/** Who owns which slots, drawn as the ring they are, and said in words beside it. */
+/** Shows slot ownership as a ring chart, with a table of the same data. */
 export function SlotRing({ map, members }: SlotRingProps): ReactElement {
   const { word, said, language } = useWords();
   const show = useEvidence();

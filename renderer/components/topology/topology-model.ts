@@ -4,13 +4,16 @@ import type { TopologyGroup } from "../../../contract/model/topology";
 
 export interface Placed {
   readonly member: string;
-  /** 0 is who copies from nobody here. */
+  /** The number of replication hops from the source. A source has depth 0. */
   readonly depth: number;
-  /** Its place among those of the same depth. */
+  /** The member's index among the members at the same depth. */
   readonly at: number;
 }
 
-/** Pure. How far each member is from the one that its group copies from; members that copy in a circle stand beside one another. */
+/**
+ * Computes each member's depth and position in its replication group. Members in a replication cycle are all placed at
+ * depth 0.
+ */
 export function placesOf({ members, links }: TopologyGroup): readonly Placed[] {
   const depthOf = new Map<string, number>();
   let layer = members.map(({ member }) => member).filter((one) => !links.some(({ to }) => to === one));
@@ -31,14 +34,14 @@ export function placesOf({ members, links }: TopologyGroup): readonly Placed[] {
   });
 }
 
-/** Pure. So many of them, in their order; what is left out is never worse than what is drawn. */
+/** Returns up to `most` items with the most severe levels, in their original order. */
 export function worstOf<T>(all: readonly T[], most: number, levelOf: (one: T) => Level): readonly T[] {
   if (all.length <= most) return all;
   const kept = new Set(all.toSorted((one, other) => bySeverity(levelOf(one), levelOf(other))).slice(0, most));
   return all.filter((one) => kept.has(one));
 }
 
-/** Pure. Lines under the name in the fullest box of a group. */
+/** Returns the largest number of text lines below the name in any member box of the group. */
 export function mostLines({ members, links }: TopologyGroup): number {
   const lines = members.map(
     ({ member, figures, isSuccessor }) =>

@@ -9,12 +9,12 @@ import { useWords } from "../../i18n/words";
 import { mostLines, placesOf, worstOf, type Placed } from "./topology-model";
 
 const heights = { bare: 36, line: 17 };
-/** Room for a line and its lag, in widths of a box. */
+/** The space between columns for a link and its lag label, as a fraction of the box width. */
 const between = 0.7;
 const gap = 14;
-/** More than this stand better in rows under the one they copy from. */
+/** A source with more replicas than this is laid out vertically. */
 const mostAcross = 5;
-/** Of more groups or members than this only the worst are drawn; the table of servers has them all. */
+/** Above these limits, only the least healthy groups and members are drawn. The server table lists all of them. */
 const mostGroups = 24;
 const mostInGroup = 12;
 
@@ -23,10 +23,10 @@ interface DrawingProps {
   readonly members: readonly DrawnMember[];
 }
 
-/** What is drawn of a member; its figures change with each reading. */
+/** The member fields that the diagram uses. Metrics are excluded because they change with every poll. */
 export type DrawnMember = Pick<Assessment["members"][number], "member" | "role" | "level">;
 
-/** Who copies from whom, with how far each is behind, and who would take over. */
+/** Draws the replication topology, with each replica's lag and the failover candidate. */
 export const TopologyDrawing = memo(function TopologyDrawing({ topology, members }: DrawingProps): ReactElement {
   const { word, has } = useWords();
   const views = new Map(members.map((one) => [one.member, one]));
@@ -74,7 +74,7 @@ function Linked({ groups, views }: { readonly groups: readonly TopologyGroup[]; 
   );
 }
 
-/** Members that nothing links. */
+/** Lays out members that have no replication links. */
 function Beside({ group, views }: GroupProps): ReactElement {
   return (
     <div className="shards">
@@ -112,7 +112,7 @@ interface GroupProps {
   readonly views: Views;
 }
 
-/** One chain or star, from left to right. */
+/** Lays out a single replication group from left to right. */
 function Across({ group, views }: GroupProps): ReactElement {
   const places = placesOf(group);
   const boxHeight = heights.bare + heights.line * mostLines(group);
@@ -134,7 +134,7 @@ function Across({ group, views }: GroupProps): ReactElement {
           if (giver === undefined || taker === undefined) return null;
           const [x1, y1] = [leftOf(giver) + width, topOf(giver) + boxHeight / 2];
           const [x2, y2] = [leftOf(taker), topOf(taker) + boxHeight / 2];
-          // It bends early, so that the lag stands over a straight line.
+          // Bend the link near its start, so that the lag label sits above a straight segment.
           const [bend, straight] = [x1 + (x2 - x1) * 0.15, x1 + (x2 - x1) * 0.3];
           return (
             <path
@@ -174,7 +174,7 @@ function Across({ group, views }: GroupProps): ReactElement {
   );
 }
 
-/** One of several groups: who gives above, who receives below. */
+/** Lays out a replication group vertically, with the source above its replicas. */
 function Down({ group, views }: GroupProps): ReactElement {
   const places = placesOf(group).toSorted((one, other) => one.depth - other.depth);
   return (

@@ -11,7 +11,7 @@ export function useKnownHosts(): readonly KnownHost[] {
   return hosts;
 }
 
-/** The hosts that a running discovery is connecting to. */
+/** Lists the hosts that a running discovery is connecting to. */
 export function DiscoveryProgress(): ReactElement {
   const { said } = useWords();
   const progress = useStore((state) => state.progress);
@@ -31,11 +31,11 @@ export function DiscoveryProgress(): ReactElement {
 interface OutcomeProps {
   readonly found: Omit<Discovery, "clusters">;
   readonly hosts: readonly KnownHost[];
-  /** Runs the discovery again with the operator's answers. */
+  /** Runs the discovery again with the hosts that the operator entered. */
   readonly retry: (answers: AddressHosts) => void;
 }
 
-/** What a discovery tried and could not do, with a question for each address that belongs to no known host. */
+/** Shows the hosts that a discovery tried and its errors, and asks for the SSH host of each unresolved address. */
 export function DiscoveryOutcome({ found, hosts, retry }: OutcomeProps): ReactElement {
   const { word, said } = useWords();
   const [answers, setAnswers] = useState<AddressHosts>({});

@@ -9,10 +9,13 @@ import { ask, useStore } from "../../state/store";
 import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluster-outcome";
 import { FoundClusters } from "./found-clusters";
 
-/** From one host to a saved cluster. The form is unmounted with the dialog, so it opens empty. */
+/**
+ * A dialog that discovers a cluster from one host and saves it. The form unmounts on close, so it always opens empty.
+ */
 export function AddCluster({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
   const { word } = useWords();
-  // The dialog is loaded lazily and may be open on its first render, but it saves the focus only on a change from closed to open.
+  // Render closed first. The lazily loaded dialog may be open on its first render, but it saves the focus only when it
+  // changes from closed to open.
   const isShown = useDeferredValue(isOpen, false);
   return (
     <Modal

@@ -29,7 +29,7 @@ interface ActionsProps {
   readonly onSaved: () => void;
 }
 
-/** "Discover again" and "Add a server" inside a dialog that is already open. */
+/** The "Discover again" and "Add a server" buttons with an inline form, for use inside an open dialog. */
 export function DiscoveryActions({ clusterId, onSaved }: ActionsProps): ReactElement {
   const [chosen, setChosen] = useState<{ readonly mode: Mode; readonly key: number } | null>(null);
   return (
@@ -64,7 +64,7 @@ function DiscoveryDialog({ clusterId }: { readonly clusterId: string }): ReactEl
   );
 }
 
-/** Requested once: a page may show hundreds of findings. */
+/** The codes of findings about unmonitored members, cached because a page may show hundreds of findings. */
 let unmonitoredCodes: Promise<readonly string[]> | null = null;
 
 async function readUnmonitoredCodes(): Promise<readonly string[]> {
@@ -73,7 +73,7 @@ async function readUnmonitoredCodes(): Promise<readonly string[]> {
   return about?.engines.flatMap(({ unmonitoredFindings = [] }) => unmonitoredFindings) ?? [];
 }
 
-/** Both buttons with a dialog of their own, only if the finding says that a member is not monitored. */
+/** Shows the rediscovery buttons and their dialog if the finding is about an unmonitored member. */
 export function UnmonitoredActions(props: { readonly clusterId: string; readonly code: string }): ReactElement | null {
   const [codes, setCodes] = useState<readonly string[]>([]);
   useEffect(() => {

@@ -15,7 +15,10 @@ function dismiss(clusterId: string): void {
   useAdded.setState(({ clusterIds }) => ({ clusterIds: clusterIds.filter((one) => one !== clusterId) }));
 }
 
-/** Stays mounted on the other pages, so that the check runs once. */
+/**
+ * Shows the preflight results of newly added clusters on the fleet page. It stays mounted on other pages so that each
+ * check runs only once.
+ */
 export function AddedClusterNotices(): ReactElement | null {
   const clusterIds = useAdded((state) => state.clusterIds);
   const isShown = useStore((state) => state.place.kind === "fleet");

@@ -16,7 +16,10 @@ interface Named {
   readonly name: string;
 }
 
-/** What one search found, to be named and kept: one of them, or all, as HDFS with its YARN and its ZooKeeper. */
+/**
+ * Lists the discovered clusters so that the user can name and save one or all of them, such as HDFS with its YARN and
+ * ZooKeeper.
+ */
 export function FoundClusters({ clusters, close }: FoundProps): ReactElement {
   const { word } = useWords();
   const [left, setLeft] = useState(() => namedApart(clusters));
@@ -58,7 +61,10 @@ export function FoundClusters({ clusters, close }: FoundProps): ReactElement {
   );
 }
 
-/** HDFS and YARN of one platform often call themselves the same, and a name is kept only once. */
+/**
+ * Appends the engine to duplicate names. Saved names must be unique, and HDFS and YARN on one platform often report the
+ * same name.
+ */
 function namedApart(clusters: readonly DiscoveredCluster[]): readonly Named[] {
   return clusters.map((cluster) => {
     const { suggestedName, engine } = cluster;

@@ -7,7 +7,10 @@ import { useWords } from "../../i18n/words";
 import { ask } from "../../state/store";
 import { ChannelForm } from "./channel-form";
 
-/** Another process may be the sender, so the page polls and does not rely on events. */
+/**
+ * The page polls the channel status because another process may be sending the alerts, and its events do not arrive
+ * here.
+ */
 const refreshEveryMs = 5_000;
 const shownDropCount = 3;
 

@@ -30,7 +30,7 @@ import { useStore } from "../../state/store";
 interface ChannelFormProps {
   readonly channel: Channel;
   readonly isNew: boolean;
-  /** Null if nothing was saved. */
+  /** Called with the updated channels, or with null if nothing was saved. */
   readonly onClose: (saved: readonly ChannelStatus[] | null) => void;
 }
 
@@ -50,7 +50,7 @@ export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): Reac
   const needs = channelNeeds[draft.kind];
   const isNameValid = channelNameSchema.safeParse(draft.name).success;
   const save = async (): Promise<void> => {
-    // Fields that were filled in for another service are hidden now, and are not saved.
+    // Clear the hidden fields that were filled in for a different channel type.
     const saved = {
       ...draft,
       key: needs.key === "unused" ? "" : draft.key,

@@ -30,7 +30,10 @@ const height = 270;
 const axisWidth = 64;
 const marginRight = 96;
 
-/** A bar per server against the mean and the allowed range. A server that was not read has a dashed outline, never a zero. */
+/**
+ * Draws one bar per server with the mean and the allowed range. A server without data gets a dashed outline, so that it
+ * is not mistaken for zero.
+ */
 export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps): ReactElement {
   const { label, unit, bars, limits } = props;
   const { word, language } = useWords();
@@ -40,7 +43,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
   const format = (value: number): string => formatShort(value, unit, language);
   if (bars.length > maxBars) return <Histogram {...props} top={top} />;
   const maxLetters = Math.max(4, Math.floor(80 / bars.length));
-  // The dot of a slightly higher predicted value sits where the label would.
+  // Returns true if the dot for the predicted value would overlap the bar's label.
   const coversLabel = ({ value, after }: ShareBar): boolean =>
     value !== null && after !== null && after > value && (after - value) / top < 0.09;
   const drawBar = ({ x, y, width, height: barHeight, index }: BarShapeProps): ReactElement => {
@@ -108,7 +111,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
               value: word("ui/chart.limit", { limit: format(limits.high) }),
               position: "right",
               ...axisText,
-              // A tight limit would cover the label of the mean.
+              // Move the label up if the limit is close enough to overlap the mean's label.
               dy: (limits.high - limits.mean) / top < 0.06 ? -12 : 0,
             }}
           />
@@ -152,7 +155,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
   );
 });
 
-/** Hosts and directories often differ only at one end, so both ends are kept. */
+/** Shortens a name in the middle, because host and directory names often differ only at one end. */
 function shorten(name: string, maxLetters: number): string {
   const half = Math.floor(maxLetters / 2);
   return name.length <= maxLetters + 1 ? name : `${name.slice(0, half)}…${name.slice(-half)}`;

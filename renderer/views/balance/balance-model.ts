@@ -8,16 +8,16 @@ export interface ShareBar {
   readonly member: string;
   readonly group: string | null;
   readonly amount: Figure;
-  /** Null if it was not read. */
+  /** Null if the value could not be read. */
   readonly value: number | null;
   readonly after: number | null;
   readonly isOutside: boolean;
 }
 
-/** More bars than this are too thin to read, and a histogram takes their place. */
+/** Above this number, the bars would be too thin, so a histogram is shown instead. */
 export const maxBars = 60;
 
-/** One bar per member that has such a share, with the members of a rack side by side. */
+/** Builds one bar for each member to which the measure applies, grouped by rack. */
 export function listBars(balance: Balance): readonly ShareBar[] {
   const { above, below } = findOutliers(balance);
   const outside = new Set([...above, ...below]);
@@ -36,14 +36,14 @@ export function listBars(balance: Balance): readonly ShareBar[] {
     .sort((one, other) => (one.group ?? "\uffff").localeCompare(other.group ?? "\uffff", "en", { numeric: true }));
 }
 
-/** Unread members first, then the members farthest from the mean. */
+/** Sorts members without data first, then the others by distance from the mean. */
 export function rankBars(balance: Balance, bars: readonly ShareBar[]): readonly ShareBar[] {
   const mean = computeLimits(balance)?.mean ?? 0;
   const distance = ({ value }: ShareBar): number => (value === null ? Number.MAX_VALUE : Math.abs(value - mean));
   return bars.toSorted((one, other) => distance(other) - distance(one));
 }
 
-/** The measure to open first: an uneven one, then one with a limit, then one that has values. */
+/** Picks the measure to show first: the most skewed one, else one with a limit, else one that has values. */
 export function pickMeasure(balances: readonly Balance[]): Balance | undefined {
   const skewed = balances.filter(({ verdict }) => verdict === "skewed");
   return (
@@ -60,7 +60,7 @@ export interface Bin {
   readonly outside: number;
 }
 
-/** How many members fall into each of `count` equal ranges up to `top`. */
+/** Counts the members in each of `count` equal-width bins from zero to `top`. */
 export function countBins(bars: readonly ShareBar[], top: number, count: number): readonly Bin[] {
   const bins = Array.from({ length: count }, (_, at) => ({ from: (at * top) / count, inside: 0, outside: 0 }));
   for (const { value, isOutside } of bars) {

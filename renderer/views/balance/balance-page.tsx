@@ -18,7 +18,9 @@ import { DiskMap } from "./disk-map";
 const BalanceChart = lazy(() => import("./balance-chart").then((file) => ({ default: file.BalanceChart })));
 const maxListed = 10;
 
-/** How evenly data and work are spread: the verdict, one measure as bars, and what rebalancing would change. */
+/**
+ * The Balance tab: the overall verdict, a bar chart of the selected measure, and the estimated effect of rebalancing.
+ */
 export function BalancePage({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { balances } = assessment;
   const [measure, setMeasure] = useState(() => pickMeasure(balances)?.measure);

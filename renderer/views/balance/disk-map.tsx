@@ -10,7 +10,7 @@ interface DiskMapProps {
   readonly assessment: Assessment;
 }
 
-/** A heat map of disk usage, with the least even server first. */
+/** A heat map of disk usage, starting with the server whose disks are most unevenly used. */
 export function DiskMap({ balance: { disks: servers = [], plan }, assessment }: DiskMapProps): ReactElement {
   const { word, language } = useWords();
   return (

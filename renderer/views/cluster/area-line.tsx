@@ -3,15 +3,15 @@ import { stretches } from "../../charts/history-model";
 
 interface AreaLineProps {
   readonly points: readonly { readonly atMs: number; readonly value: number }[];
-  /** Points further apart are not joined. */
+  /** Points further apart than this are not connected. */
   readonly gapMs: number;
   readonly x: (atMs: number) => number;
   readonly y: (value: number) => number;
-  /** Where the area ends. */
+  /** The y coordinate of the area's baseline. */
   readonly bottom: number;
 }
 
-/** How a figure went, inside an SVG; a moment that stands alone is a dot. */
+/** Draws a series as an SVG line with a filled area. An isolated point is drawn as a dot. */
 export function AreaLine({ points, gapMs, x, y, bottom }: AreaLineProps): ReactElement {
   const place = (at: number): string => at.toFixed(1);
   return (

@@ -37,11 +37,14 @@ interface ClusterViewProps {
   readonly page: Page;
   readonly wanted: Wanted | null;
   readonly metric: string | null;
-  /** The moment that is wanted; null: now. */
+  /** The viewed timestamp, or null for the live view. */
   readonly atMs: number | null;
 }
 
-/** Nothing here hears of a reading: its parts do, each of its own. */
+/**
+ * A cluster's header and tabs. This component does not re-render on each poll; its children subscribe to the data they
+ * need.
+ */
 export function ClusterView({ clusterId, page, wanted, metric, atMs }: ClusterViewProps): ReactElement {
   const { word } = useWords();
   useEffect(() => void readCluster(clusterId), [clusterId]);
@@ -90,7 +93,7 @@ export function ClusterView({ clusterId, page, wanted, metric, atMs }: ClusterVi
   );
 }
 
-/** The status of a tab, unless it is "ok". */
+/** Shows a tab's status icon, unless the status is "ok". */
 function TabSign({ clusterId, page }: { readonly clusterId: string; readonly page: Page }): ReactElement | null {
   const aspect = aspects.find((one) => aspectPages[one] === page);
   const row = useStore(({ fleet }) => (aspect === undefined ? undefined : fleet?.get(clusterId)));
@@ -100,7 +103,7 @@ function TabSign({ clusterId, page }: { readonly clusterId: string; readonly pag
   return level === "ok" ? null : <LevelSign level={level} size={15} />;
 }
 
-/** Nothing is known yet: the name is, and that it is being read. */
+/** Shows the cluster's name and a loading message until the first poll completes. */
 function FirstReading({ clusterId }: { readonly clusterId: string }): ReactElement {
   const { word } = useWords();
   const name = useStore((state) => state.fleet?.get(clusterId)?.name);
@@ -167,7 +170,7 @@ function MutedNow({ clusterId }: { readonly clusterId: string }): ReactElement {
   return <Muted mute={useStore(({ fleet }) => fleet?.get(clusterId)?.mute ?? null)} />;
 }
 
-/** What the cluster is for, to be said by a click on what stands there. */
+/** Shows the cluster's environment, with a menu for changing it. */
 function EnvironmentMenu({ clusterId }: { readonly clusterId: string }): ReactElement {
   const { word } = useWords();
   const environment = useStore((state) => state.fleet?.get(clusterId)?.environment ?? null);

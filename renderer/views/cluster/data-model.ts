@@ -2,13 +2,13 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { FactTable, WitnessTable } from "../../../contract/model/consistency";
 import type { Figure } from "../../../contract/model/figure";
 
-/** Pure. What contradicts itself first, then what nobody could tell, then what agrees. */
+/** Sorts agreement tables: disagreements first, then unknown results, then agreements. */
 export function byVerdict(tables: readonly WitnessTable[]): readonly WitnessTable[] {
   const order = ["broken", "unknown", "holds"];
   return tables.toSorted((one, other) => order.indexOf(one.verdict) - order.indexOf(other.verdict));
 }
 
-/** Pure. What most members say; null where nobody could be heard. */
+/** Returns the value that the most members report, or null if no member reported a value. */
 export function saidByMost({ witnesses }: WitnessTable): (Figure & { state: "known" }) | null {
   const counts = new Map<string, { figure: Figure & { state: "known" }; count: number }>();
   for (const { says } of witnesses) {
@@ -19,7 +19,7 @@ export function saidByMost({ witnesses }: WitnessTable): (Figure & { state: "kno
   return [...counts.values()].sort((one, other) => other.count - one.count)[0]?.figure ?? null;
 }
 
-/** Pure. Full tables before empty ones, which stand in one line. */
+/** Separates tables with rows from empty tables, which are shown as a single line. */
 export function filled(tables: Assessment["consistency"]["tables"]): {
   readonly full: readonly FactTable[];
   readonly empty: readonly FactTable[];

@@ -22,7 +22,10 @@ const mostLinks = 4;
 
 type FoundOf = Pick<Assessment, "clusterId" | "findings" | "recoveries"> & { readonly isOld: boolean };
 
-/** What is wrong: the worst with its causes and what helps, the others in a line each. */
+/**
+ * Lists a cluster's findings: the most severe one with related findings and recovery actions, then the others on one
+ * line each.
+ */
 export const Findings = memo(function Findings(assessment: FoundOf): ReactElement | null {
   const { word } = useWords();
   const [worst, ...others] = worstFirst(assessment.findings);
@@ -53,7 +56,8 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   const { said, has, word } = useWords();
   const isNow = useThen().atMs === undefined && !assessment.isOld;
   const shown = choiceFor(finding, assessment.findings, assessment.recoveries);
-  // The headline states the impact, and often names the servers that notice it rather than those at fault.
+  // List the down members separately, because the headline describes the impact and often names the affected servers,
+  // not the failed ones.
   const all = finding.subject.kind === "member" ? [] : listDownMembers(assessment.findings);
   const down = Object.values(finding.facts).includes(all.join(", ")) ? [] : all;
   const best = shown.find(({ objections }) => objections.length === 0);
@@ -90,7 +94,10 @@ function For({ sinceMs }: { readonly sinceMs: number }): ReactElement {
   );
 }
 
-/** What follows from a finding, in the order in which it was seen; of several alike the first speaks. */
+/**
+ * Lists a finding's consequences in the order in which they were detected. Findings with the same code are collapsed
+ * into the first.
+ */
 function Chain({ links }: { readonly links: readonly Finding[] }): ReactElement | null {
   const { said, has, word } = useWords();
   if (links.length === 0) return null;
@@ -116,7 +123,10 @@ function Chain({ links }: { readonly links: readonly Finding[] }): ReactElement 
   );
 }
 
-/** What a finding means and what it was read from, a click away; what to do by hand is in sight where nothing can be done from here. */
+/**
+ * Shows a finding's impact and evidence in a collapsed section. The remedy is shown outside it if Evenkeel has no
+ * recovery to offer.
+ */
 function Meaning({
   finding,
   isRemedyShown,
@@ -200,7 +210,7 @@ function ActRow({ act, isBest, clusterId }: ActRowProps): ReactElement {
   );
 }
 
-/** What it would cost, in figures: how far who takes over was behind, and how long it took before. */
+/** Shows a recovery's expected cost: the candidate's replication lag and the duration of the previous run. */
 function Cost({ clusterId, act }: { readonly clusterId: string; readonly act: Wanted }): ReactElement | null {
   const assessment = useStore((state) => state.assessments[clusterId]);
   return assessment === undefined ? null : <KnownCost assessment={assessment} act={act} />;

@@ -13,19 +13,20 @@ const fewest = 6;
 interface HappeningsProps {
   readonly clusterId: string;
   readonly all: readonly Happening[];
-  /** Shows what was known at a moment. */
+  /** Opens the cluster's state at the given time. */
   readonly show: (atMs: number) => void;
   readonly showLogs: (atMs: number) => void;
 }
 
-/** What happened, the newest first. */
+/** Lists a cluster's events, newest first. */
 export function Happenings({ clusterId, all, show, showLogs }: HappeningsProps): ReactElement | null {
   const { word } = useWords();
   const tell = useHappeningWords();
   const [isWhole, setWhole] = useState(false);
   if (all.length === 0) return <p className="dim small">{word("ui/happened-nothing")}</p>;
   const newest = all.toReversed();
-  // What a failover brings with it must not push it out of sight.
+  // Always show the latest leader change, which the events that follow a failover would otherwise push out of the
+  // collapsed list.
   const lastTakeover = newest.find(({ kind }) => kind === "leads");
   const few = newest.filter((one, at) => at < fewest || one === lastTakeover);
   const shown = isWhole ? newest : few;
@@ -87,10 +88,10 @@ function Sign({ happening }: { readonly happening: Happening }): ReactElement {
   return happening.kind === "run" ? <IconUser size={16} aria-hidden /> : <IconCrown size={16} aria-hidden />;
 }
 
-/** How long it was so; what nobody saw end is not said to be over. */
+/** Shows how long a finding lasted. It is described as finished only if its end was observed. */
 function Course({ fromMs, untilMs, end, times }: Extract<Happening, { kind: "finding" }>): ReactElement {
   const { word, language } = useWords();
-  // A finding that lasts has the same running age here as in the incident card.
+  // An ongoing finding shows the same live age as the incident card.
   const age = useBriefAge(fromMs);
   const length = end === "lasts" ? age : formatUnit(Math.max(1_000, untilMs - fromMs), "duration", language);
   return (

@@ -6,7 +6,7 @@ import { useWords } from "../../i18n/words";
 import { ask } from "../../state/store";
 import { TransportSelect } from "../../components/transport-select";
 
-/** Beside a host of a cluster: how it is logged in to, and by which client, to be set anew. */
+/** A link that opens a dialog for changing a host's SSH user, port and client. */
 export function HostLogin({ clusterId, node }: { readonly clusterId: string; readonly node: string }): ReactElement {
   const { word } = useWords();
   const [nodes, setNodes] = useState<readonly Node[] | null>(null);
@@ -61,7 +61,7 @@ function LoginForm({
     port: typeof port === "number" ? port : null,
     transport,
   };
-  // What was left as it is must not be set on other hosts, which may have their own.
+  // Send only the changed fields, so that applying to all hosts does not overwrite their other settings.
   const change: LoginChange = {
     ...(wanted.user !== (kept.user ?? null) && { user: wanted.user }),
     ...(wanted.port !== (kept.port ?? null) && { port: wanted.port }),

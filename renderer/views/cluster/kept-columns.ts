@@ -1,6 +1,9 @@
 import { useCallback, useMemo, useState } from "react";
 
-/** The columns a person chose for an engine, kept on this desktop; the standard ones until then. The same ones stay the same list. */
+/**
+ * Returns the user's column selection for an engine (saved in local storage) or the default columns, and a setter. The
+ * array keeps its identity while the selection is unchanged.
+ */
 export function useKeptColumns(
   engine: string,
   all: readonly string[],
@@ -18,7 +21,7 @@ export function useKeptColumns(
   );
   const chosen = useMemo(() => {
     const wanted = kept?.split("\n") ?? standardOf(all);
-    // A column that this version or this cluster does not have is passed over.
+    // Skip saved columns that this version or cluster does not have.
     return all.filter((name) => wanted.includes(name));
   }, [all, kept, standardOf]);
   return [chosen, keep];

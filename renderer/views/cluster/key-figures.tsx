@@ -8,7 +8,7 @@ import { useThen } from "../../state/clock";
 import { go } from "../../state/store";
 import { pickKeyMetrics, summarizeMetric } from "../metrics/key-metrics";
 
-/** The figures that the engine's operators watch first. Each opens its history. */
+/** Shows the engine's key metrics as tiles. Clicking a tile opens the metric's history. */
 export function KeyFigures({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { word } = useWords();
   return (

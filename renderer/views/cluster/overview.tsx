@@ -16,23 +16,26 @@ import { Timeline } from "./timeline";
 import { loadOf } from "./timeline-model";
 import { WhatIf } from "./what-if";
 
-/** What is offered on old readings. */
+/** No recoveries are offered while the data is stale. */
 const noRecoveries: Assessment["recoveries"] = [];
 
 interface OverviewProps {
   readonly assessment: Assessment;
-  /** Null: now. */
+  /** The viewed timestamp, or null for the live view. */
   readonly atMs: number | null;
 }
 
-/** What is wrong and what helps; who is who; what may still fail; how it came to this. Of the past, what was known then. */
+/**
+ * The Health tab: findings and recoveries, topology, failure impact and the timeline, for the live state or a past
+ * time.
+ */
 export function Overview({ assessment, atMs }: OverviewProps): ReactElement {
   const load = useUnchanged(loadOf(assessment));
   return (
     <>
       {atMs === null && assessment.level !== "ok" && <LikelyCauses clusterId={assessment.clusterId} />}
       <Known assessment={assessment} />
-      {/* Its axis ends now, whatever moment is shown. */}
+      {/* The timeline always ends at the present, even in a historical view. */}
       <Then.Provider value={null}>
         <Timeline clusterId={assessment.clusterId} load={load} atMs={atMs} />
       </Then.Provider>
@@ -42,7 +45,10 @@ export function Overview({ assessment, atMs }: OverviewProps): ReactElement {
   );
 }
 
-/** The verdict of a cluster without findings. Problems on hosts in maintenance are not findings, so they are counted here. */
+/**
+ * Builds the verdict for a cluster without findings. It mentions any findings that are suppressed because of
+ * maintenance.
+ */
 function describeHealthy({ level, members, setAside }: Assessment): Verdict {
   const detail =
     setAside.length > 0

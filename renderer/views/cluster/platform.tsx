@@ -16,7 +16,7 @@ function useNeighbours(clusterId: string): readonly Neighbour<ClusterSummary>[] 
   return own === undefined ? [] : findNeighbours(own, fleet?.values() ?? []);
 }
 
-/** Points from a cluster in trouble to a critical cluster that it probably depends on. */
+/** Shows any critical clusters that this unhealthy cluster probably depends on. */
 export const LikelyCauses = memo(function LikelyCauses({ clusterId }: { readonly clusterId: string }): ReactElement {
   return (
     <>
@@ -47,7 +47,7 @@ function LikelyCause({ cluster }: { readonly cluster: ClusterSummary }): ReactEl
   );
 }
 
-/** The other clusters on this cluster's hosts. */
+/** Lists the other clusters that run on this cluster's hosts. */
 export const Platform = memo(function Platform({ clusterId }: { readonly clusterId: string }): ReactElement | null {
   const { word } = useWords();
   const neighbours = useNeighbours(clusterId);

@@ -34,7 +34,7 @@ export function PreflightCard({ clusterId }: { readonly clusterId: string }): Re
 
 interface ReportProps {
   readonly clusterId: string;
-  /** A result to show instead of running the check first. */
+  /** An existing result to show instead of running the check. */
   readonly result?: Reply<"preflight:run">;
 }
 
@@ -97,7 +97,7 @@ function PreflightReport({ clusterId, result }: ReportProps): ReactElement {
   );
 }
 
-/** One line for a cluster that was just added, with the full report a click away. */
+/** A one-line preflight summary for a newly added cluster, with a button that opens the full report. */
 export function PreflightNotice(props: { readonly clusterId: string; readonly dismiss: () => void }): ReactElement {
   const { word, said } = useWords();
   const [reply] = usePreflight(props.clusterId);

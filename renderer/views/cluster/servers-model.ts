@@ -3,17 +3,17 @@ import type { Figure } from "../../../contract/model/figure";
 import type { Level, NamedFigure } from "../../../contract/model/health";
 import type { Sentence } from "../../../contract/i18n/message";
 
-/** One member with what was read of it and of its host. */
+/** A member with its own metrics and those of its host. */
 export interface ServerRow {
   readonly member: string;
   readonly level: Level;
   readonly role: Figure;
   readonly figures: ReadonlyMap<string, Figure>;
-  /** Why nothing at all was read of it; null where something was. */
+  /** The reason why none of the member's metrics could be read, or null if any could. */
   readonly silent: Sentence | null;
 }
 
-/** Pure. */
+/** Builds one table row per member. */
 export function serverRows({ members, nodes }: Assessment): readonly ServerRow[] {
   return members.map(({ member, node, level, role, figures }) => {
     const ofHost = nodes.find((one) => one.node === node)?.figures ?? [];
@@ -34,14 +34,17 @@ function reasonOf(figure: Figure | undefined): Sentence | null {
 
 const isOfHost = (name: string): boolean => name.startsWith("linux/");
 
-/** Pure. Every column there is, the engine's before the host's, each in the order in which it lists them. */
+/** Lists all available columns in their original order, with engine metrics before host metrics. */
 export function columnsOf(rows: readonly ServerRow[]): readonly string[] {
   return [...new Set(rows.flatMap(({ figures }) => [...figures.keys()]))]
     .filter((name) => !Object.values(limitOf).some((limit) => name.endsWith(limit)))
     .toSorted((one, other) => Number(isOfHost(one)) - Number(isOfHost(other)));
 }
 
-/** What a glance needs, the most telling first; an engine that has none of these shows its first figures. */
+/**
+ * The engine metrics preferred as default columns, most useful first. If an engine has none of them, its first metrics
+ * are used.
+ */
 const telling = [
   "figure.lagBytes",
   "figure.lag",
@@ -58,7 +61,7 @@ const telling = [
 const ofHosts = ["linux/figure.cpu", "linux/figure.memoryUsed", "linux/figure.fullestDisk"];
 const mostOfEngine = 2;
 
-/** Pure. */
+/** Returns the default columns: up to two engine metrics, plus host CPU, memory and disk usage. */
 export function standardColumns(all: readonly string[]): readonly string[] {
   const own = all.filter((name) => !isOfHost(name));
   const chosen = telling.flatMap((end) => own.filter((name) => name.endsWith(end))).slice(0, mostOfEngine);
@@ -66,7 +69,7 @@ export function standardColumns(all: readonly string[]): readonly string[] {
   return all.filter((name) => first.includes(name) || ofHosts.includes(name));
 }
 
-/** Pure. Whether a share tells how full something is; of others, such as hits of a cache, more is better. */
+/** Returns true if the metric is a utilisation ratio, where higher is worse (unlike a cache hit ratio). */
 export function isUse(name: string): boolean {
   return /\.(?:cpu|memoryUsed|fullestDisk|quotaUsed|filesUsed)$/.test(name);
 }
@@ -77,7 +80,7 @@ const limitOf: Readonly<Record<string, string>> = {
   "figure.clients": "figure.clientLimit",
 };
 
-/** Pure. The limit that a figure has beside it; null where it has none. */
+/** Returns the configured limit for a metric, such as the connection limit, or null if it has none. */
 export function limitBeside(name: string, { figures }: ServerRow): number | null {
   const end = Object.keys(limitOf).find((one) => name.endsWith(one));
   if (end === undefined) return null;
@@ -86,12 +89,12 @@ export function limitBeside(name: string, { figures }: ServerRow): number | null
 }
 
 export interface Order {
-  /** Null: by name. */
+  /** The column to sort by. Null sorts by member name. */
   readonly column: string | null;
   readonly isFalling: boolean;
 }
 
-/** Pure. What is not known stands last, whichever way it is ordered; without an order the engine's own stays. */
+/** Sorts the rows, with unknown values last in both directions. If `order` is null, the engine's order is kept. */
 export function ordered(rows: readonly ServerRow[], order: Order | null): readonly ServerRow[] {
   if (order === null) return rows;
   const { column, isFalling } = order;

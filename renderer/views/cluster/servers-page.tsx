@@ -9,7 +9,7 @@ import { At } from "../../components/time";
 import { go } from "../../state/store";
 import { Servers } from "./servers";
 
-/** The members, and their hosts with the route to each. */
+/** The Servers tab: the members, and their hosts with SSH connection details. */
 export function ServersPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { word } = useWords();
   return (
@@ -27,7 +27,10 @@ export function ServersPage({ assessment }: { readonly assessment: Assessment })
   );
 }
 
-/** Which client reaches a host is told of the connection that is open; where none is, it is said that it is of another. */
+/**
+ * Shows a host's reachability and SSH client. If no connection is open, the client is labelled as that of the last
+ * attempt.
+ */
 function Host({ node, clusterId }: { readonly node: NodeView; readonly clusterId: string }): ReactElement {
   const { word, said } = useWords();
   const { reachability, transport, address } = node;

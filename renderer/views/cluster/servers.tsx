@@ -19,7 +19,7 @@ import {
 } from "./servers-model";
 import { useKeptColumns } from "./kept-columns";
 
-/** Every member in one line: few columns, the others by choice. */
+/** A sortable table with one row per member and user-selectable columns. */
 export function Servers({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { word } = useWords();
   const rows = serverRows(assessment);
@@ -75,7 +75,7 @@ function Heading(parts: {
   );
 }
 
-/** Of a member that told nothing the reason is said once, not in every cell. */
+/** A member's row. If none of its metrics could be read, the reason is shown once across all columns. */
 function Row({ row, columns }: { readonly row: ServerRow; readonly columns: readonly string[] }): ReactElement {
   const { said } = useWords();
   return (
@@ -107,7 +107,7 @@ function Row({ row, columns }: { readonly row: ServerRow; readonly columns: read
 const nearlyFull = 0.8;
 const full = 0.95;
 
-/** How much of something is in use is seen before it is read; what has a limit is shown as its share of that. */
+/** A metric cell. Utilisation metrics and metrics with a limit also get a usage bar. */
 function Cell(parts: {
   readonly figure: Figure | undefined;
   readonly isUse: boolean;

@@ -9,19 +9,22 @@ import type { Language } from "../../../contract/i18n/message";
 import type { Span } from "../../charts/history-model";
 import { clockTime } from "../../charts/time-model";
 
-/** The figure whose course shows how much a cluster has to do, with the series it is the sum of. */
+/** The metric that represents a cluster's workload, with the series that are summed to compute it. */
 export interface Load {
   readonly figure: string;
   readonly unit: Unit;
   readonly series: readonly string[];
 }
 
-/** The best sign of work comes first: a rate, then a count of clients or jobs, then CPU. */
+/** Workload metrics in order of preference: a request rate, then a count of connections or containers, then CPU. */
 const workMetrics = [/\.(?:commandRate|requests|commits|messages)$/, /\.(?:connections|containers)$/, /\.cpu$/];
 /** One history request carries at most 200 series. */
 const maxLoadSeries = 199;
 
-/** Null if the engine has no such metric. A sum over only some servers would mislead, so a metric with too many is passed over. */
+/**
+ * Selects the cluster's workload metric, or returns null if there is none. Metrics with too many series are skipped,
+ * because a partial sum would be misleading.
+ */
 export function loadOf(assessment: Assessment): Load | null {
   const metrics = listMetrics(assessment).filter(
     ({ group, lines }) => (group === "servers" || group === "hosts") && lines.length <= maxLoadSeries,
@@ -36,7 +39,10 @@ export interface LoadPoint {
   readonly value: number;
 }
 
-/** Pure. The sum over the members at each step, or their mean where the figure is a share; a step that nobody was read in has no point. */
+/**
+ * Returns the sum over all members for each time step, or the mean if the metric is a ratio. Steps without data are
+ * omitted.
+ */
 export function loadPoints(history: History, { series, unit }: Load): readonly LoadPoint[] {
   const steps = new Map<number, { sum: number; count: number }>();
   for (const one of history.series) {
@@ -57,7 +63,7 @@ const tickStepsMs = [60_000, 300_000, 600_000, 1_800_000, 3_600_000, 14_400_000]
 const tickStepMs = ({ fromMs, untilMs }: Span): number =>
   tickStepsMs.find((one) => (untilMs - fromMs) / one <= 8) ?? dayMs;
 
-/** Pure. Round moments of the person's own clock, at most eight. */
+/** Returns up to eight axis ticks at round local times. */
 export function ticksOf(whole: Span): readonly number[] {
   const { fromMs, untilMs } = whole;
   const stepMs = tickStepMs(whole);
@@ -66,7 +72,7 @@ export function ticksOf(whole: Span): readonly number[] {
   return Array.from({ length: Math.max(0, Math.ceil((untilMs - first) / stepMs)) }, (_, at) => first + at * stepMs);
 }
 
-/** Pure. A tick on the person's own clock; midnight is told by its day. */
+/** Formats an axis tick in local time. Midnight is shown as the date. */
 export function tickText(atMs: number, whole: Span, language: Language): string {
   const date = new Date(atMs);
   const isDay = tickStepMs(whole) === dayMs || (date.getHours() === 0 && date.getMinutes() === 0);
@@ -75,7 +81,7 @@ export function tickText(atMs: number, whole: Span, language: Language): string 
     : clockTime(atMs, atMs, language, false);
 }
 
-/** Something that happened, on the axis. */
+/** An event marker on the time axis. */
 export interface Mark {
   readonly atMs: number;
   readonly text: string;
@@ -84,7 +90,7 @@ export interface Mark {
 
 export interface PlacedMark extends Mark {
   readonly x: number;
-  /** Its name as far as there is room, right of its line or left of it; null where other names stand. */
+  /** The marker's label and the side of the line on which it is drawn. Null if there is no room for a label. */
   readonly name: { readonly text: string; readonly side: "left" | "right" } | null;
 }
 
@@ -94,7 +100,10 @@ const besideMark = 8;
 const mostLetters = 44;
 const mostMarks = 24;
 
-/** Pure. Marks from left to right; the worst are named first, and no name lies over another or over a mark that is named. */
+/**
+ * Positions the markers from left to right. The most severe get labels first, and no label overlaps another label or a
+ * labelled marker.
+ */
 export function placedMarks(marks: readonly Mark[], whole: Span, width: number): readonly PlacedMark[] {
   const x = ({ atMs }: Mark): number => ((atMs - whole.fromMs) / (whole.untilMs - whole.fromMs)) * width;
   const taken: { from: number; until: number }[] = [];

@@ -20,18 +20,18 @@ import { loadPoints, placedMarks, tickText, ticksOf, type Load, type Mark, type 
 const spansMs = { hour: 3_600_000, day: 86_400_000, week: 7 * 86_400_000 } as const;
 type SpanName = keyof typeof spansMs;
 const level = seriesId({ kind: "level" });
-/** Where looking back begins for who has chosen no moment. */
+/** How far in the past the historical view opens if the user has not chosen a time. */
 const lookBackMs = 10 * 60_000;
 
 interface TimelineProps {
   readonly clusterId: string;
-  /** How much the cluster has to do; null where its engine tells nothing of the kind. */
+  /** The cluster's workload metric, or null if the engine has none. */
   readonly load: Load | null;
-  /** The moment that the page shows; null: now. */
+  /** The viewed timestamp, or null for the live view. */
   readonly atMs: number | null;
 }
 
-/** Health, work and what happened on one axis; a click on it shows what was known then. */
+/** Shows health, workload and events on one time axis. Clicking the axis opens the cluster's state at that time. */
 export const Timeline = memo(function Timeline({ clusterId, load, atMs }: TimelineProps): ReactElement {
   const { word, said } = useWords();
   const [span, setSpan] = useState<SpanName>("hour");
@@ -99,7 +99,7 @@ export const Timeline = memo(function Timeline({ clusterId, load, atMs }: Timeli
   );
 });
 
-/** What the store of the past and the journal tell together. */
+/** Merges the event history with the recovery runs from the journal. */
 function useHappened(clusterId: string, past: Past | null): readonly Happening[] {
   const runs = useStore((state) => state.runs);
   if (past === null) return [];
@@ -109,7 +109,7 @@ function useHappened(clusterId: string, past: Past | null): readonly Happening[]
 
 const heights = { marks: 22, strip: 6, label: 22, load: 74, ticks: 18 };
 
-/** A time at the edge would be cut off. */
+/** Ticks within this many pixels of an edge are omitted, because their labels would be clipped. */
 const tickRoom = 24;
 
 interface DrawingProps {
@@ -136,11 +136,11 @@ function Drawing({ history, whole, load, marks, atMs, choose }: DrawingProps): R
   const most = Math.max(...points.map(({ value }) => value), 0) * 1.1 || 1;
   const y = (value: number): number => bottom - (value / most) * (bottom - top);
   const now = points.at(-1);
-  // The mean of a step may be two and a half connections.
+  // Round counts, because the mean of a time step can be fractional.
   const told = (value: number): string =>
     formatUnit(load?.unit === "count" ? Math.round(value) : value, load?.unit ?? "count", language);
   return (
-    // A keyboard chooses by the moments in the list below.
+    // This chart is mouse-only. Keyboard users choose a time from the event list below.
     <div
       ref={ref}
       className="chooses"
@@ -188,7 +188,7 @@ function Drawing({ history, whole, load, marks, atMs, choose }: DrawingProps): R
 
 function MarkLine({ mark, bottom }: { readonly mark: PlacedMark; readonly bottom: number }): ReactElement {
   const { x, name } = mark;
-  // One without a name stays below the names of the others.
+  // An unlabelled marker starts lower, so that it does not cross other markers' labels.
   const top = name === null ? heights.marks + heights.strip / 2 : 8;
   return (
     <g data-level={mark.level}>

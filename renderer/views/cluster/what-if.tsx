@@ -5,11 +5,11 @@ import type { IfGone, Tolerance } from "../../../contract/model/tolerance";
 import { useWords } from "../../i18n/words";
 import { useLastTime } from "../recovery/last-time";
 
-/** More kinds of end than this are told by the first. */
+/** The maximum number of distinct failure outcomes shown. */
 const mostOutcomes = 8;
 const mostNames = 4;
 
-/** What may still fail, in words: of each thing that would be lost, and what the end of each server would mean. */
+/** Shows the impact of losing each server, and how many more failures each component tolerates. */
 export const WhatIf = memo(function WhatIf({
   clusterId,
   tolerances,
@@ -73,7 +73,7 @@ function ToleranceRow({ object, tolerates, needs, has, isAside }: Tolerance): Re
   );
 }
 
-/** Servers whose end means the same are told once, the worst first. */
+/** Groups servers whose failure has the same impact, most severe first. */
 function alike(all: readonly IfGone[]): readonly (Omit<IfGone, "member"> & { readonly members: readonly string[] })[] {
   const groups = new Map<string, IfGone[]>();
   for (const one of all) {

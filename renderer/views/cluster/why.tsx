@@ -18,7 +18,9 @@ interface WhyProps {
   readonly takeover: Takeover;
 }
 
-/** Why it failed over: who led until when, who noticed, who took over, and how long nobody led. */
+/**
+ * Explains a failover: the previous leader, the first sign of failure, the new leader, and the time without a leader.
+ */
 export function Why({ clusterId, takeover }: WhyProps): ReactElement {
   const { word, said } = useWords();
   const tell = useHappeningWords();
@@ -75,7 +77,10 @@ interface Read extends Pick<Past, "episodes"> {
   readonly problems: readonly Sentence[];
 }
 
-/** The logs first: what is explained in them is kept with the past by being read. */
+/**
+ * Loads the events around a failover. The logs are read first, because reading them adds recognised log lines to the
+ * event history.
+ */
 function useWithLogs(clusterId: string, fromMs: number, atMs: number): Read | null {
   const [read, setRead] = useState<Read | null>(null);
   useEffect(() => {

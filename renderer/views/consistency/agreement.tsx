@@ -6,11 +6,14 @@ import { useEvidence } from "../../components/evidence-drawer";
 import { FigureText } from "../../components/figure-text";
 import { byVerdict, saidByMost } from "../cluster/data-model";
 
-/** With more servers, each check gets a count in place of a column per server. */
+/** With more servers than this, each check shows a count instead of one column per server. */
 const maxColumns = 8;
 const maxExceptions = 12;
 
-/** What each server reports for the same checks. Agreement says nothing about the data, so it has no level of its own here. */
+/**
+ * Compares the values that the servers report for each check. It shows no health level, because agreement does not
+ * prove that the data is intact.
+ */
 export const Agreement = memo(function Agreement({
   tables,
 }: {

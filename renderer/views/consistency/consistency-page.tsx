@@ -17,12 +17,12 @@ import { Partitions } from "./partitions";
 import { StateCounts } from "./state-counts";
 import { Topics } from "./topics";
 
-/** The state of the data itself, then whether the servers agree, then the engine's lists. */
+/** The Consistency tab: the state of the data, the agreement between servers, and the engine's detail tables. */
 export function ConsistencyPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { word } = useWords();
   const { witnesses, tables, maps, states = [], partitions } = assessment.consistency;
   const { full, empty } = filled(tables);
-  // Damaged files come first. The partition map shows what the partition table lists.
+  // Tables about data integrity come first. The partition table is omitted if the partition map shows the same data.
   const ofData = full.filter(({ name }) => /\.(?:lostFiles|replicas|repairs)$/.test(name));
   const others = full
     .filter((table) => !ofData.includes(table) && !(partitions !== undefined && table.name.endsWith(".partitions")))

@@ -3,7 +3,7 @@ import { matches } from "../fleet/fleet-model";
 
 const inSync = String(partitionStates.indexOf("in-sync"));
 
-/** One line of the map. A topic with many partitions takes several. */
+/** One line of the partition map. A topic with many partitions spans several lines. */
 export interface MapLine {
   readonly topic: string;
   readonly firstIndex: number;
@@ -12,7 +12,7 @@ export interface MapLine {
   readonly partitionCount: number;
 }
 
-/** The topics whose name matches, worst first, cut into lines of `perLine` partitions. */
+/** Splits the topics that match the filter into lines of `perLine` partitions, least healthy topic first. */
 export function layOutTopics({ topics }: PartitionMap, text: string, perLine: number): readonly MapLine[] {
   return topics
     .filter(({ topic }) => text === "" || matches(text, [topic]))
@@ -20,7 +20,7 @@ export function layOutTopics({ topics }: PartitionMap, text: string, perLine: nu
     .sort(
       (one, other) =>
         one.worst - other.worst ||
-        // Kafka's own topics follow the users' topics.
+        // Kafka's internal topics come after user topics.
         Number(one.topic.startsWith("__")) - Number(other.topic.startsWith("__")) ||
         (one.topic < other.topic ? -1 : 1),
     )
@@ -40,7 +40,7 @@ export function readState(states: string, index: number): (typeof partitionState
   return partitionStates[Number(states[index] ?? NaN)];
 }
 
-/** The first partition in the worst state, which the view selects until the user picks another. */
+/** Returns the first partition in the worst state, which is selected by default. */
 export function findWorstPartition(
   lines: readonly MapLine[],
 ): { readonly topic: string; readonly index: number } | null {

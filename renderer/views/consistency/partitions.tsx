@@ -16,9 +16,9 @@ interface Selected {
 
 const lineHeight = 24;
 const cellWidth = 18;
-/** The columns for the topic's name and its count. */
+/** The total width in pixels of the topic name and count columns. */
 const labelsWidth = 236;
-/** Each problem state has a mark as well as a colour. */
+/** Each problem state has a symbol, so that it does not depend on colour alone. */
 const marks = { offline: "×", "below-min-isr": "!", "under-replicated": "–", "in-sync": "" } as const;
 
 interface PartitionsProps {
@@ -26,7 +26,9 @@ interface PartitionsProps {
   readonly map: PartitionMap;
 }
 
-/** Every partition as a cell, by topic with the worst first, and the replicas of the selected one. */
+/**
+ * Shows each partition as a cell, grouped by topic with the least healthy first, and the selected partition's replicas.
+ */
 export const Partitions = memo(function Partitions({ states, map }: PartitionsProps): ReactElement {
   const { word } = useWords();
   const [text, setText] = useState("");
@@ -115,7 +117,7 @@ const Line = memo(function Line(props: {
       <span className="cut" title={topic}>
         {isFirst && topic}
       </span>
-      {/* The arrow keys of the map select a partition, and the card beside it describes the selection. */}
+      {/* The cells are hidden from screen readers. Keyboard users select a partition with the arrow keys, and the adjacent card describes it. */}
       <span className="cells" aria-hidden>
         {Array.from(states, (_state, at) => {
           const state = readState(states, at);

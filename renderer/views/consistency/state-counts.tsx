@@ -4,7 +4,10 @@ import type { DataStates } from "../../../contract/model/consistency";
 import { useWords } from "../../i18n/words";
 import { FigureText } from "../../components/figure-text";
 
-/** How many partitions or blocks are in each state. A problem state is tinted only while its count is above zero. */
+/**
+ * Shows the number of partitions or blocks in each state. A problem state is highlighted only if its count is above
+ * zero.
+ */
 export function StateCounts({ states }: { readonly states: DataStates }): ReactElement {
   const { word } = useWords();
   return (

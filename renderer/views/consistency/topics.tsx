@@ -5,7 +5,7 @@ import { DataTable, type DataColumn } from "../../components/data-table";
 
 type Topic = PartitionMap["topics"][number];
 
-/** Every topic with its number of partitions in each state. */
+/** A table of topics with their partition counts by state. */
 export const Topics = memo(function Topics({ topics }: Pick<PartitionMap, "topics">): ReactElement {
   const { word } = useWords();
   const columns = useMemo(

@@ -16,11 +16,11 @@ import { matches, type FleetParts } from "./fleet-model";
 
 interface FleetListProps {
   readonly parts: FleetParts;
-  /** These stand above in cards of their own, and in the list only for who looks for them by name. */
+  /** Clusters already shown as incident cards. The list includes them only while a text filter is set. */
   readonly cards: readonly ClusterSummary[];
 }
 
-/** Every cluster in one line: what needs a look first, what is well quiet and small. */
+/** Lists the clusters one per row, with those that need attention first and healthy ones de-emphasised. */
 export function FleetList({ parts, cards }: FleetListProps): ReactElement {
   const { word, said, has } = useWords();
   const [environment, setEnvironment] = useState<Environment | null>(null);
@@ -82,7 +82,7 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
               {word(`ui/${aspect}`)}
             </span>
           ))}
-          {/* Its strip ends now, whatever moment is shown. */}
+          {/* The 24-hour strip always ends at the present, so historical views omit it. */}
           {isNow ? <span role="columnheader">{word("ui/health-day")}</span> : <span role="cell" />}
           {["ui/spare", "ui/hosts"].map((code) => (
             <span key={code} role="columnheader" className="right" title={word(`${code}-help`)}>
@@ -182,11 +182,11 @@ function AspectCell(props: {
   );
 }
 
-/** What is to be said of a cluster, and of one that is well only whom nobody could replace. */
+/** Shows a cluster's worst finding or, for a healthy cluster, the members that have no failover candidate. */
 function Now({ cluster, isOld }: { readonly cluster: ClusterSummary; readonly isOld: boolean }): ReactElement | null {
   const { word, said, has } = useWords();
   const { worstFinding, takenAt } = cluster;
-  // The healthy clusters of a very large fleet are read minutes apart.
+  // In a very large fleet, healthy clusters are polled minutes apart.
   const isSeldom = cluster.staleAfterMs > 120_000;
   if (takenAt === null) return <span className="dim">{word("ui/never")}</span>;
   const text = worstFinding === null ? word(`ui/level.${cluster.level}`) : said(saidOf(worstFinding, has));

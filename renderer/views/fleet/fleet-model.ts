@@ -4,14 +4,14 @@ import { environments, type Environment } from "../../../contract/model/inventor
 import { bySeverity } from "../../../contract/logic/level";
 
 export interface EnvironmentGroup<T> {
-  /** Null: nobody has said what these are for. */
+  /** Null for clusters that have no environment assigned. */
   readonly environment: Environment | null;
   readonly clusters: readonly T[];
 }
 
 type Placed = Pick<ClusterSummary, "environment" | "level" | "name">;
 
-/** Pure. Production first; each group with the worst first, then by name. */
+/** Groups clusters by environment, production first. Each group is sorted by severity, then by name. */
 export function byEnvironment<T extends Placed>(fleet: readonly T[]): readonly EnvironmentGroup<T>[] {
   return [...environments, null]
     .map((environment) => ({
@@ -21,7 +21,9 @@ export function byEnvironment<T extends Placed>(fleet: readonly T[]): readonly E
     .filter(({ clusters }) => clusters.length > 0);
 }
 
-/** Pure. By what they were when they were read: a row must not jump while it grows old. */
+/**
+ * Sorts clusters by severity at their last poll, then by name, so that rows do not move when their data becomes stale.
+ */
 export function worstFirst<T extends Placed>(fleet: readonly T[]): readonly T[] {
   return fleet.toSorted((one, other) => bySeverity(one.level, other.level) || one.name.localeCompare(other.name));
 }
@@ -29,12 +31,12 @@ export function worstFirst<T extends Placed>(fleet: readonly T[]): readonly T[] 
 export interface FleetParts {
   readonly critical: readonly ClusterSummary[];
   readonly needLook: readonly ClusterSummary[];
-  /** Not since the start, or since the desktop was away; nothing bad is known of them. */
+  /** Clusters with no known problem that have not been polled since startup or since the computer woke up. */
   readonly unread: readonly ClusterSummary[];
   readonly well: readonly ClusterSummary[];
 }
 
-/** Pure. `levels` are those of now, in the order of the fleet. */
+/** Groups clusters by status. `levels` holds each cluster's current level, in the same order as `fleet`. */
 export function partsOf(fleet: readonly ClusterSummary[], levels: readonly Level[]): FleetParts {
   const now = new Map(fleet.map((one, at) => [one, levels[at] ?? one.level]));
   const sorted = fleet.toSorted(
@@ -50,7 +52,7 @@ export function partsOf(fleet: readonly ClusterSummary[], levels: readonly Level
   };
 }
 
-/** Pure. Rows whose name, engine, or worst finding hold every word that was typed. */
+/** Returns true if every word of the search text occurs in the given fields, ignoring case. */
 export function matches(text: string, parts: readonly string[]): boolean {
   const whole = parts.join(" ").toLowerCase();
   return text

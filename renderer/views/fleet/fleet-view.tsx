@@ -17,10 +17,10 @@ import { SinceLooked } from "./since-looked";
 const AddCluster = lazy(() => import("../add-cluster/add-cluster").then((file) => ({ default: file.AddCluster })));
 const ImportHosts = lazy(() => import("../hosts/import-hosts").then((file) => ({ default: file.ImportHosts })));
 
-/** More critical clusters than this are rows like others: so many cards are no help. */
+/** The maximum number of incident cards. Further critical clusters appear as ordinary rows. */
 const mostCards = 4;
 
-/** Is anything wrong, what, since when, and what helps. */
+/** The fleet overview: overall status, current incidents with recommended actions, and the list of clusters. */
 export function FleetView(): ReactElement {
   const { word } = useWords();
   const known = useStore((state) => state.fleet);

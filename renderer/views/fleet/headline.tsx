@@ -2,7 +2,7 @@ import type { ReactElement } from "react";
 import { useWords } from "../../i18n/words";
 import type { FleetParts } from "./fleet-model";
 
-/** The answer to the first question, in words. */
+/** The fleet page's heading, which states how many clusters are critical or need attention. */
 export function Headline({ parts, isRead }: { readonly parts: FleetParts; readonly isRead: boolean }): ReactElement {
   const { word } = useWords();
   const { critical, needLook, unread, well } = parts;

@@ -12,7 +12,7 @@ import { At, Read, useBriefAge } from "../../components/time";
 import { EnvironmentTag } from "../../components/environment-tag";
 import { go } from "../../state/store";
 
-/** A cluster that is down: what, since when, what follows from it, and the one act that helps. */
+/** A card for a critical cluster: the problem, its duration and consequences, and the recommended recovery. */
 export const IncidentCard = memo(function IncidentCard({
   cluster,
 }: {

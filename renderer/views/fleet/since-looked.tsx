@@ -12,7 +12,7 @@ import { useExactDays } from "./use-exact-days";
 
 const most = 8;
 
-/** What went wrong while nobody was here: the start of a shift. */
+/** Lists the problems that occurred since the user's last visit, for example at the start of a shift. */
 export function SinceLooked({ fleet }: { readonly fleet: readonly ClusterSummary[] }): ReactElement | null {
   const { word, language } = useWords();
   const days = useAllDays();
@@ -24,7 +24,7 @@ export function SinceLooked({ fleet }: { readonly fleet: readonly ClusterSummary
     days,
   );
   if (lookedAt === null) return null;
-  // A critical finding is unknown until a second poll confirms it. That moment is no event of its own.
+  // Hide brief "unknown" spans, which occur while a critical finding waits for a second poll to confirm it.
   const troubles = troublesSince(fleet, { ...days, ...exact }, lookedAt).filter(
     ({ span, end }) => span.level !== "unknown" || end !== "changed" || span.untilMs - span.fromMs >= 10_000,
   );

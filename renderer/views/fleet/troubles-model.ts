@@ -5,13 +5,16 @@ import type { Day } from "../../state/days";
 export interface Trouble {
   readonly cluster: ClusterSummary;
   readonly span: LevelSpan;
-  /** `unseen`: nothing was read after it, or for a while. `changed`: another trouble took its place. */
+  /**
+   * How the problem ended. `unseen` means that monitoring stopped or had a gap; `changed` means that another problem
+   * level followed.
+   */
   readonly end: "over" | "changed" | "lasts" | "unseen";
 }
 
 const worth = ["critical", "degraded", "unknown"];
 
-/** Pure. Spans that were worse than worth a look and lasted into the time since, the newest first. */
+/** Lists the critical, degraded and unknown spans that ended after `sinceMs`, newest first. */
 export function troublesSince(
   fleet: readonly ClusterSummary[],
   days: Readonly<Record<string, Day>>,

@@ -3,8 +3,8 @@ import { request } from "../../api";
 import type { Day } from "../../state/days";
 
 /**
- * The days of some clusters with the event history's own times, as the report and the receipt use them. The metric history rounds
- * to minutes. A cluster is absent until it is read, or if its events cannot be read; `days` arriving again refreshes them.
+ * Returns 24-hour health histories with exact times from the event history, matching reports and receipts (the metric
+ * history rounds to minutes). A cluster is omitted until its events have loaded. Reloads whenever `days` changes.
  */
 export function useExactDays(
   clusterIds: readonly string[],

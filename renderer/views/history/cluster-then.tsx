@@ -21,7 +21,7 @@ interface ClusterThenProps {
   readonly atMs: number;
 }
 
-/** The pages of a cluster as they were then. Nothing on them can be acted on: it may be otherwise now. */
+/** Shows a cluster's tabs as of a past time. No actions are offered, because the state may have changed since. */
 export function ClusterThen({ clusterId, page, atMs }: ClusterThenProps): ReactElement {
   const { word, said } = useWords();
   const known = useKnownThen(clusterId, atMs);
@@ -45,7 +45,7 @@ export function ClusterThen({ clusterId, page, atMs }: ClusterThenProps): ReactE
   );
 }
 
-/** What is kept of that moment, or why it cannot be told; null until it is there. */
+/** Loads the stored assessment for a past time. Returns an error message on failure, or null while loading. */
 function useKnownThen(clusterId: string, atMs: number): Gives<"cluster:then"> | Sentence | null {
   const [known, setKnown] = useState<{ readonly of: string; readonly told: Gives<"cluster:then"> | Sentence } | null>(
     null,
@@ -60,7 +60,7 @@ function useKnownThen(clusterId: string, atMs: number): Gives<"cluster:then"> | 
       isGone = true;
     };
   }, [clusterId, atMs, of]);
-  // The answer for the moment before is none for this one.
+  // Ignore a response that belongs to a previously viewed time.
   return known?.of === of ? known.told : null;
 }
 
@@ -83,7 +83,7 @@ function PageThen({
   }
 }
 
-/** What had been done until then, each with how far it had come. */
+/** Lists the runs started by the given time, each with its state at that time. */
 function RunsThen({ clusterId, atMs }: { readonly clusterId: string; readonly atMs: number }): ReactElement {
   const { word } = useWords();
   const { title } = useActWords();

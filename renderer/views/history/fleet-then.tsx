@@ -11,7 +11,7 @@ import { Headline } from "../fleet/headline";
 import { IncidentCard } from "../fleet/incident-card";
 import { MomentBar } from "./moment-bar";
 
-/** Every cluster as it was known to be at a moment. */
+/** Shows the state of all clusters at a past time. */
 export function FleetThen({ atMs }: { readonly atMs: number }): ReactElement {
   const { word } = useWords();
   const [told, setTold] = useState<{ readonly atMs: number; readonly fleet: readonly ClusterSummary[] } | null>(null);

@@ -9,11 +9,14 @@ import { go, stay } from "../../state/store";
 
 interface MomentBarProps {
   readonly atMs: number;
-  /** Where the same page stands at another moment. */
+  /** Returns the route of the same page at another time. */
   readonly look: (atMs: number) => Place;
 }
 
-/** Stays in sight while the past is shown: which moment it is, another one, all clusters then, and the way back. */
+/**
+ * The banner of a historical view. It shows the viewed time, with controls to change the time, view all clusters, or
+ * return to the live view.
+ */
 export function MomentBar({ atMs, look }: MomentBarProps): ReactElement {
   const { word, language } = useWords();
   const time = useClock((now) => clockTime(atMs, now, language, false));

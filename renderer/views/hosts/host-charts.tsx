@@ -5,7 +5,9 @@ import { useStore } from "../../state/store";
 
 const shown = ["node/linux/figure.cpu", "node/linux/figure.memoryUsed"];
 
-/** The last hour of one host. Every cluster on the host stores the same values, so the first one serves. */
+/**
+ * Charts a host's last hour. Every cluster on the host stores the same host metrics, so the first cluster's are used.
+ */
 export function HostCharts({ node }: { readonly node: string }): ReactElement | null {
   const assessment = useStore(({ assessments, fleet }) => {
     const first = [...(fleet?.values() ?? [])].find(({ nodes }) => nodes.includes(node));

@@ -15,11 +15,11 @@ export const hourMs = 3_600_000;
 
 interface Props {
   readonly node: string;
-  /** Of all clusters that have servers there. */
+  /** The assessments of all clusters that have servers on the host. */
   readonly assessments: readonly Assessment[];
 }
 
-/** Says that somebody works on a host, and afterwards what is not as it was. */
+/** Starts or ends a host's maintenance, and shows which servers have changed role since it started. */
 export function HostMaintenance({
   node,
   assessments,
@@ -128,7 +128,7 @@ function Known({
   );
 }
 
-/** What is found there meanwhile, for whoever works on it. */
+/** Lists the host's findings that are suppressed during maintenance. */
 function Aside({ node, assessments }: Props): ReactElement | null {
   const { word, said, has } = useWords();
   const found = assessments.flatMap(({ clusterId, setAside, members }) => {

@@ -18,11 +18,11 @@ export interface PlannedHost {
 
 interface Props extends PlannedHost {
   readonly node: string;
-  /** With why it did not come to its end, or null. */
+  /** Called with the reason why the plan did not complete, or with null. */
   readonly close: (problem: Sentence | null) => void;
 }
 
-/** The plans of all clusters on a host, read together and approved once. */
+/** Shows the plans of all clusters on a host for review and a single approval. */
 export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
   const { word, said } = useWords();
   const [typed, setTyped] = useState("");

@@ -15,7 +15,9 @@ import { HostPlanView, type PlannedHost } from "./host-plan";
 import { HostCharts } from "./host-charts";
 import { RiskText } from "../recovery/offers";
 
-/** Before maintenance: what the stop of a host would mean for every cluster that has servers there, and what to do first. */
+/**
+ * The host page: the impact of stopping the host on each of its clusters, and the actions to take before maintenance.
+ */
 export function HostView({ node }: { readonly node: string }): ReactElement {
   const { word, said } = useWords();
   const isReadOnly = useStore((state) => state.preferences.readOnly);
@@ -49,7 +51,7 @@ export function HostView({ node }: { readonly node: string }): ReactElement {
 
 interface StopProps {
   readonly node: string;
-  /** What asks for one plan over all clusters. */
+  /** Renders the button that requests a combined plan for all clusters on the host. */
   readonly buttonOf: (way: PlannedHost["way"]) => ReactElement;
 }
 
@@ -67,7 +69,7 @@ function IfItStops({ node, buttonOf }: StopProps): ReactElement {
     for (const clusterId of concerned.split("\n")) if (clusterId !== "") void readCluster(clusterId);
   }, [concerned]);
   const known = concerned.split("\n").map((clusterId) => assessments[clusterId]);
-  // Before all of them are there nothing may be called harmless.
+  // Wait for all assessments, because a partial result could wrongly report that stopping the host is safe.
   if (concerned !== "" && known.includes(undefined)) return <p className="dim">{word("ui/loading")}</p>;
   const assessed = known.filter((one) => one !== undefined);
   const stops = ifHostStops(assessed, node, now);

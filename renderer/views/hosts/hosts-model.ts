@@ -14,7 +14,10 @@ export interface HostRow extends Pick<HostSummary, "cpu" | "memory" | "disk" | "
   }[];
 }
 
-/** One row per host name over all clusters. Stale clusters give no values, and make a host without a known problem unknown. */
+/**
+ * Builds one row per host across all clusters. A stale cluster contributes no metrics and makes an otherwise healthy
+ * host "unknown".
+ */
 export function listHosts(fleet: readonly ClusterSummary[], staleIds: ReadonlySet<string>): readonly HostRow[] {
   const rows = new Map<string, HostRow>();
   for (const { clusterId, name, nodes, hosts = [] } of fleet) {

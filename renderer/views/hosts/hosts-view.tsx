@@ -11,10 +11,10 @@ import { At } from "../../components/time";
 import { go, useStore } from "../../state/store";
 import { listHosts, type HostRow } from "./hosts-model";
 
-/** A large fleet reports many clusters a second, and each report would sort the whole list again. */
+/** Updates are throttled because a large fleet sends many per second, and each would re-sort the whole list. */
 const redrawMs = 2_000;
 
-/** All hosts of all clusters, with their roles, load and maintenance. */
+/** Lists the hosts of all clusters with their roles, resource usage and maintenance status. */
 export function HostsView(): ReactElement {
   const { word } = useWords();
   const known = useThrottledValue(

@@ -14,11 +14,11 @@ interface ImportColumnsProps {
   readonly change: (columns: readonly ColumnChoice[]) => void;
 }
 
-/** Shows how each column of a table was understood, and lets the operator correct it. */
+/** Shows the detected meaning of each column in an imported table, and lets the user correct it. */
 export function ImportColumns({ columns, change }: ImportColumnsProps): ReactElement | null {
   const { word } = useWords();
   if (columns.length === 0) return null;
-  // The column that had this meaning gives it up.
+  // A meaning can belong to only one column, so the column that had it is set to "ignore".
   const choose = (changed: number, chosen: ColumnMeaning): void =>
     change(
       columns.map(({ meaning }, index) => ({

@@ -5,12 +5,12 @@ export interface Changes {
   readonly added: number;
   readonly changed: number;
   readonly removed: number;
-  /** What is kept although it is gone counts here too. */
+  /** Includes hosts that are no longer in the file but are retained. */
   readonly unchanged: number;
   readonly total: number;
 }
 
-/** How many hosts accepting would change, and how. */
+/** Counts the hosts that an import would add, change, remove or leave unchanged. */
 export function changesOf({ added, changed, gone, unchangedCount }: ImportPreview): Changes {
   const removed = gone.filter(({ kept }) => kept === null).length;
   return {
@@ -22,7 +22,7 @@ export function changesOf({ added, changed, gone, unchangedCount }: ImportPrevie
   };
 }
 
-/** A login as one would write it for ssh. */
+/** Formats a login as ssh command-line arguments. */
 export function shownLogin({ host, user, port, identityFile, jump }: Login): string {
   return [
     `${user === undefined ? "" : `${user}@`}${host}`,

@@ -31,13 +31,13 @@ import { useWords } from "../../i18n/words";
 import { ImportColumns } from "./import-columns";
 import { changesOf, shownLogin } from "./import-hosts-model";
 
-/** From a file to kept hosts: what it would change is shown first, and only accepting it changes anything. */
+/** The dialog for importing hosts from a file. It shows a preview and changes nothing until the user accepts it. */
 export function ImportHosts({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
   const { word } = useWords();
   return (
     <Modal
       opened={isOpen}
-      // Loaded late, it cannot know where the cursor was: who opens it gives it back.
+      // The caller restores the focus, because this lazily loaded dialog cannot know which element had it.
       returnFocus={false}
       onClose={close}
       title={word("ui/import")}
@@ -58,14 +58,14 @@ function Import(): ReactElement {
   const [refusal, setRefusal] = useState<Sentence | null>(null);
   const [work, setWork] = useState<"reading" | "accepting" | null>(null);
   const chooser = useRef<HTMLButtonElement>(null);
-  // A button at work cannot hold the cursor; whoever works by keyboard finds it here again.
+  // A button loses the focus while it is loading, so restore the focus for keyboard users.
   useDidUpdate(() => {
     if (work === null) chooser.current?.focus({ preventScroll: true });
   }, [work]);
 
-  /** With `columns`, reads the same file again with these meanings. */
+  /** Chooses and previews a file. If `columns` is given, rereads the current file with those column meanings. */
   async function choose(columns?: readonly ColumnChoice[]): Promise<void> {
-    // The focus stays on the column that was changed.
+    // Skip the loading state for a column change, so that the focus stays on that column.
     if (columns === undefined) setWork("reading");
     setRefusal(null);
     const asked = format === "" ? null : (format as ImportFormat);
@@ -75,7 +75,7 @@ function Import(): ReactElement {
     );
     setWork(null);
     if (!found.ok) return setRefusal(found.sentence);
-    // A closed file dialog leaves what was shown before.
+    // If the file dialog was cancelled, keep the previous preview.
     if (found.value === null) return;
     setOutcome(null);
     setPreview(found.value);
@@ -197,7 +197,7 @@ function Preview({
   );
 }
 
-/** More rows than a person reads would only slow the window; the count above them is of all. */
+/** The maximum number of rows rendered per section. The count in the heading still includes all rows. */
 const mostRows = 500;
 
 function Part({
@@ -236,7 +236,7 @@ function Hosts({
   rows,
 }: {
   readonly code: string;
-  /** What the middle column tells. */
+  /** The message code of the middle column's header. */
   readonly about: string;
   readonly colour: string;
   readonly rows: readonly { readonly host: ImportedHost; readonly about: ReactNode }[];

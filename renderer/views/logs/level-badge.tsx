@@ -21,7 +21,7 @@ const icons = {
   unknown: IconHelpCircle,
 };
 
-/** A level in word, sign and colour, never in colour alone. */
+/** Shows a health level with text, an icon and a colour, so that it never depends on colour alone. */
 export function LevelBadge({
   level,
   size = "md",
@@ -44,7 +44,7 @@ export function LevelBadge({
   );
 }
 
-/** The level of a whole cluster, which grows old by itself. */
+/** Shows a cluster's current health level, updated automatically when the data becomes stale. */
 export function LevelNowBadge({
   seen,
   size = "md",

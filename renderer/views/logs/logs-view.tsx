@@ -25,11 +25,11 @@ import { useLogs } from "./use-logs";
 
 interface LogsViewProps {
   readonly assessment: Assessment;
-  /** The moment whose lines are wanted; null: the newest. */
+  /** The time at which to open the logs, or null for the newest lines. */
   readonly atMs: number | null;
 }
 
-/** What the members write, on one time line, with known lines explained; new lines appear by themselves. */
+/** The Logs tab: all members' logs merged by time, with explanations for recognised lines and live updates. */
 export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
   const { word, said } = useWords();
   const [isLive, setLive] = useState(true);
@@ -105,7 +105,7 @@ interface LimitsProps {
   readonly isLive: boolean;
 }
 
-/** Whose silence among the lines means nothing. */
+/** Names the members whose logs are incomplete, so that missing lines are not mistaken for inactivity. */
 function Limits({ logs, atMs, isLive }: LimitsProps): ReactElement {
   const { word, language } = useWords();
   const time = useClock((now) => clockTime(atMs ?? now, now, language, true));
@@ -128,7 +128,10 @@ interface LinesProps {
   readonly atMs: number | null;
 }
 
-/** The newest first. Who has scrolled to a line keeps it before them, and is told how many came meanwhile. */
+/**
+ * Lists log lines, newest first. While the user is scrolled down, the list is frozen and a button shows the number of
+ * new lines.
+ */
 function Lines({ lines: all, atMs }: LinesProps): ReactElement {
   const { word } = useWords();
   const frame = useRef<HTMLDivElement>(null);
@@ -148,7 +151,7 @@ function Lines({ lines: all, atMs }: LinesProps): ReactElement {
   const first = useRef(wanted);
   useEffect(() => {
     if (first.current !== null && first.current > 0) rows.scrollToIndex(first.current, { align: "center" });
-    // Once: from then on the person scrolls.
+    // Scroll automatically only once; after that, the user controls the position.
     first.current = null;
   }, [rows]);
   return (

@@ -4,24 +4,27 @@ import { request } from "../../api";
 import { ask } from "../../state/store";
 import { followed } from "./logs-model";
 
-/** Between an answer and the next question. */
+/** The delay between a response and the next request for new lines. */
 const againMs = 2_000;
 const mostLines = 2_000;
 
 export interface FollowedLogs {
-  /** Null until they were read. */
+  /** Null until the logs have loaded. */
   readonly logs: Logs | null;
   readonly isReading: boolean;
   readonly readAgain: () => void;
-  /** How often all were read anew. */
+  /** The number of full loads so far. */
   readonly readings: number;
 }
 
-/** The last lines of all members and those around `atMs`, and while `isLive` what they write from then on. Nothing is asked once the page is left. */
+/**
+ * Loads the latest log lines of all members and those around `atMs`. While `isLive` is set, polls for new lines until
+ * the component unmounts.
+ */
 export function useLogs(clusterId: string, isLive: boolean, atMs: number | null): FollowedLogs {
   const [logs, setLogs] = useState<Logs | null>(null);
   const [isReading, setReading] = useState(true);
-  /** Counts what a person asked for; the first reading is asked for by opening the page. */
+  /** Incremented to trigger a reload when the user requests one. The first load happens on mount. */
   const [turn, setTurn] = useState(1);
   const [readings, setReadings] = useState(0);
   useEffect(() => {
@@ -44,7 +47,7 @@ export function useLogs(clusterId: string, isLive: boolean, atMs: number | null)
     const after = logs.sources.flatMap(({ cursor }) => cursor ?? []);
     const timer = setTimeout(() => {
       void request("logs:read", { clusterId, mostLines, after }).then((reply) => {
-        // A refusal is no news: the next answer tells what came meanwhile.
+        // Ignore a failed poll, because the next one fetches the missed lines.
         if (!isGone) setLogs(reply.ok ? followed(logs, reply.value) : { ...logs });
       });
     }, againMs);

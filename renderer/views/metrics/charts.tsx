@@ -28,12 +28,12 @@ interface ChartsProps {
   readonly clusterId: string;
   readonly specs: readonly ChartSpec[];
   readonly members: readonly string[];
-  /** Null shows all servers, or the highest of many. */
+  /** The selected servers. Null shows all servers or, if there are too many, those with the highest values. */
   readonly servers: readonly string[] | null;
   readonly setServers: (servers: readonly string[] | null) => void;
 }
 
-/** The charts with their controls. None of its props changes with an ordinary poll. */
+/** The metric charts and their controls. The props stay the same across ordinary polls, which avoids re-rendering. */
 export const Charts = memo(function Charts({ clusterId, specs, ...picker }: ChartsProps): ReactElement {
   const { word, said } = useWords();
   const label = useMetricLabel();

@@ -1,7 +1,7 @@
 import { readNumber } from "../../../contract/logic/balance-limits";
 import type { Metric } from "../../../contract/logic/metrics";
 
-/** What the operators of each engine watch first: the end of a metric's id. Other engines get `commonKeys`. */
+/** The key metrics of each engine, as metric ID suffixes. Engines that are not listed use `commonKeys`. */
 const keys: Readonly<Record<string, readonly string[]>> = {
   postgresql: ["figure.lagBytes", "figure.connections", "figure.longestTransaction"],
   patroni: ["figure.lag", "figure.connections", "figure.lockWaits"],
@@ -26,7 +26,7 @@ export function pickKeyMetrics(engine: string, metrics: readonly Metric[]): read
   return [...first, ...pick(metrics, hostKeys)];
 }
 
-/** The metric that shows best how far replicas or consumers are behind. */
+/** Returns the metric that best shows replica or consumer lag. */
 export function pickLagMetric(metrics: readonly Metric[]): Metric | undefined {
   return pick(metrics, [
     "figure.lagBytes",
@@ -39,14 +39,14 @@ export function pickLagMetric(metrics: readonly Metric[]): Metric | undefined {
   ])[0];
 }
 
-/** Metrics whose total over the servers says more than their highest value. */
+/** Matches the metrics that are summarised as a total over all servers instead of the highest value. */
 const additive = /figure\.(?:messages|requests|commandRate|connections|clients|load)$/;
 
 export interface MetricSummary {
-  /** Null if no line has a value. */
+  /** Null if no server has a value. */
   readonly value: number | null;
   readonly isTotal: boolean;
-  /** The line with the highest value. */
+  /** The name of the server or other subject with the highest value. */
   readonly subject: string;
   readonly unreadCount: number;
 }

@@ -12,17 +12,17 @@ import { matches } from "../fleet/fleet-model";
 import { Charts } from "./charts";
 import { pickKeyMetrics, summarizeMetric } from "./key-metrics";
 
-/** More charts than this take longer to draw than a poll interval allows. */
+/** The number of charts is limited because more would take too long to render between polls. */
 const maxCharts = 4;
 const groups = ["cluster", "servers", "hosts", "balance"] as const;
 
 interface MetricsPageProps {
   readonly assessment: Assessment;
-  /** The metric that a link asked for. */
+  /** The metric to show first, if the page was opened from a link. */
   readonly metric: string | null;
 }
 
-/** Any stored metric over time, on one time axis. The choice of metrics is remembered per engine. */
+/** The Metrics tab, which charts any stored metrics on a shared time axis. The selection is saved per engine. */
 export function MetricsPage({ assessment, metric }: MetricsPageProps): ReactElement {
   const metrics = listMetrics(assessment);
   const storageKey = `metrics ${assessment.engine}`;
@@ -48,7 +48,7 @@ export function MetricsPage({ assessment, metric }: MetricsPageProps): ReactElem
   return (
     <div className="metrics-page">
       <MetricList metrics={metrics} ids={ids} toggle={toggle} />
-      {/* The time axis ends now, whatever moment the other tabs show. */}
+      {/* The time axis always ends at the present, even if the other tabs show a past time. */}
       <Then.Provider value={null}>
         <Charts clusterId={assessment.clusterId} {...{ specs, members, servers, setServers }} />
       </Then.Provider>

@@ -8,7 +8,7 @@ import { useWords } from "../../i18n/words";
 import { At } from "../../components/time";
 import { ask, useStore } from "../../state/store";
 
-/** What may be done by itself on this cluster, and what was, or would have been. */
+/** Shows a cluster's automatic recovery settings and the log of automatic recoveries, including dry runs. */
 export function ByItselfCard({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
   const { word, said } = useWords();
   const { title } = useActWords();
@@ -19,7 +19,7 @@ export function ByItselfCard({ assessment }: { readonly assessment: Assessment }
   const [isConfirming, setConfirming] = useState(false);
   const allow = (kind: AutomaticKind, mode: (typeof automaticModes)[number] | null): void =>
     void ask(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setKnown(now));
-  // What is about to be done and what was stand in one answer.
+  // Reload whenever the pending recovery changes, because the same response contains the log.
   useEffect(() => void ask(request("automatic:read", { clusterId })).then(setKnown), [clusterId, upcoming]);
   const kinds = automaticKinds.filter((kind) => recoveries.some(({ byItself }) => byItself?.kind === kind));
   if (known === null || kinds.length === 0) return null;

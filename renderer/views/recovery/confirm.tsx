@@ -10,7 +10,7 @@ interface TypedProps {
 
 const refuse = (event: { preventDefault: () => void }): void => event.preventDefault();
 
-/** It is typed, and never pasted. */
+/** A field for the confirmation text, which must be typed. Paste and drop are blocked. */
 export function TypedConfirmation({ text, typed, type }: TypedProps): ReactElement {
   const { word } = useWords();
   return (
@@ -35,7 +35,7 @@ interface ApproveProps {
   readonly children: string;
 }
 
-/** Enter never presses it. */
+/** The button that approves a plan. It ignores the Enter key to prevent accidental approval. */
 export function ApproveButton({ isOpen, isAsking, approve, children }: ApproveProps): ReactElement {
   return (
     <Button

@@ -3,13 +3,13 @@ import type { History } from "../../../contract/model/history";
 
 export interface Lag {
   readonly bytes: number;
-  /** Null where the engine does not tell it. */
+  /** The lag in milliseconds, or null if the engine does not report it. */
   readonly ms: number | null;
 }
 
 /**
- * Pure. How far a member is behind in bytes, and then in time; none without the first. A time that is not charted is no lag: Redis tells when it
- * last heard its master, which grows while nothing is written.
+ * Returns a member's byte lag metric followed by its time lag, or nothing if there is no byte lag. Uncharted times are
+ * excluded: Redis reports the time since the last contact with the master, which grows while there are no writes.
  */
 export function lagFigures(figures: readonly NamedFigure[]): readonly NamedFigure[] {
   const bytes = figures.find(
@@ -19,22 +19,29 @@ export function lagFigures(figures: readonly NamedFigure[]): readonly NamedFigur
   return bytes === undefined ? [] : [bytes, ...times];
 }
 
-/** Pure. Of `lagFigures`; null where it cannot be told now. */
+/** Returns the current lag from the result of `lagFigures`, or null if it is unknown. */
 export function lagNow(figures: readonly NamedFigure[]): Lag | null {
   const [bytes, ms] = figures.map(({ figure }) => (figure.state === "known" ? Number(figure.value) : undefined));
   return bytes === undefined ? null : lagOf(bytes, ms);
 }
 
-/** Pure. Of the series of `lagFigures`, both of the last step in which there was a leader to compare with. */
+/**
+ * Returns the last lag recorded at or before `untilMs`, from the history of the `lagFigures` metrics. Lag is recorded
+ * only while there is a leader.
+ */
 export function lagLast([bytes, time]: History["series"], untilMs: number): (Lag & { readonly atMs: number }) | null {
   const last = bytes?.points.findLast(({ atMs }) => atMs <= untilMs);
   if (last === undefined) return null;
   const step = time?.points.find(({ atMs }) => atMs === last.atMs);
-  // The mean of its minute would make light of a lag that grew. One 0 s in it may be of the moment with the most bytes.
+  // Use the step's maximum, because the mean would understate a growing lag. If the step includes a time lag of 0 s,
+  // use that, since it may coincide with the peak byte lag.
   return { ...lagOf(last.high, step?.low === 0 ? 0 : step?.high), atMs: last.atMs };
 }
 
-/** A standby that has replayed all it received says 0 s, however much never reached it. */
+/**
+ * Builds a lag value. A time lag of 0 s with bytes outstanding becomes unknown, because a standby reports 0 s once it
+ * has replayed all that it received.
+ */
 function lagOf(bytes: number, ms: number | undefined): Lag {
   return { bytes, ms: ms === undefined || (ms === 0 && bytes > 0) ? null : ms };
 }

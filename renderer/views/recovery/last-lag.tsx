@@ -11,7 +11,10 @@ import { lagFigures, lagLast, lagNow, type Lag } from "./lag-model";
 
 const backMs = 86_400_000;
 
-/** How far who takes over was behind when that could last be told: what is lost. Null for another recovery, and where nobody kept it. */
+/**
+ * Describes the failover candidate's last known lag, which indicates the possible data loss. Returns null for other
+ * recoveries or if no lag was recorded.
+ */
 export function useLastLag(assessment: Assessment, { action, target: member }: Wanted, untilMs: number): string | null {
   const { word, language } = useWords();
   const own = assessment.members.find((one) => one.member === member)?.figures ?? [];
@@ -27,7 +30,7 @@ export function useLastLag(assessment: Assessment, { action, target: member }: W
   return last && word("ui/lag-last", { member, lag: told(last), at: clockTime(last.atMs, untilMs, language, true) });
 }
 
-/** The same as a line of a list; nothing where it is not known. */
+/** Shows the last known lag as a list item, or nothing if it is unknown. */
 export function LastLag({
   text,
   sign,

@@ -2,7 +2,10 @@ import { formatUnit } from "../../../contract/i18n/format";
 import { useWords } from "../../i18n/words";
 import { useStore } from "../../state/store";
 
-/** How long a recovery took when it was last done on this cluster, or else on another, which may be of any size; null where it never was. */
+/**
+ * Describes how long this recovery last took on this cluster, or else on any other cluster. Returns null if it has
+ * never completed.
+ */
 export function useLastTime(clusterId: string, action: string): string | null {
   const { word, language } = useWords();
   const done = Object.values(useStore((state) => state.runs))

@@ -16,7 +16,10 @@ interface OffersProps {
   readonly draw: (wanted: Wanted) => void;
 }
 
-/** What answers a finding stands first, then what can be done at any time; why the rest cannot is a step away. */
+/**
+ * Lists a cluster's recoveries: those that resolve a finding, then maintenance actions, then a collapsed list of
+ * blocked ones with reasons.
+ */
 export function Offers({ assessment, isBlocked, draw }: OffersProps): ReactElement {
   const { word } = useWords();
   const { recoveries, findings } = assessment;
@@ -61,7 +64,7 @@ function isPossible({ objections, targets }: RecoveryOffer): boolean {
   return objections.length === 0 && targets.some((target) => target.objections.length === 0);
 }
 
-/** By recovery, the target that helps against the worst finding it can resolve now. */
+/** Maps each recovery to the target that would resolve the most severe finding it can currently fix. */
 function suggestTargets(
   findings: Assessment["findings"],
   recoveries: Assessment["recoveries"],

@@ -6,11 +6,11 @@ interface OwnCommandProps {
   readonly command: string;
   readonly typed: string;
   readonly type: (typed: string) => void;
-  /** Plans anew with what was typed. */
+  /** Creates a new plan with the entered command. */
   readonly draw: () => void;
 }
 
-/** A command of the person's own for every server that the plan stops and starts, such as an upgrade. */
+/** A field for a custom command, such as an upgrade, that runs on each host while the plan has its server stopped. */
 export function OwnCommand({ command, typed, type, draw }: OwnCommandProps): ReactElement {
   const { word } = useWords();
   return (

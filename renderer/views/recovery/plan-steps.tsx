@@ -6,10 +6,10 @@ import type { Sentence } from "../../../contract/i18n/message";
 import { useWords } from "../../i18n/words";
 import { ShownCommand } from "../../components/shown-command";
 
-/** One line a step; what is sent, byte for byte, and what is checked around it is one click away. */
+/** Lists a plan's steps. Each step expands to show its exact command and its checks. */
 export function PlanSteps({ steps }: { readonly steps: readonly PlanStep[] }): ReactElement {
   const { word } = useWords();
-  // One is open as a sample, unless it would fill the page.
+  // Expand the first step as an example, unless its command is long.
   const [open, setOpen] = useState<ReadonlySet<number>>(() => new Set(isShort(steps[0]) ? [0] : []));
   const isWhole = open.size === steps.length;
   return (
@@ -45,7 +45,9 @@ function isShort(step: PlanStep | undefined): boolean {
   return step !== undefined && step.shown.length < 300;
 }
 
-/** Since the last step that cannot be taken back, the last first. */
+/**
+ * Returns the steps to roll back if step `at` fails, in reverse order, going back as far as the last irreversible step.
+ */
 function takenBackFrom(steps: readonly PlanStep[], at: number): readonly PlanStep[] {
   const past = steps.slice(0, at).findLastIndex(({ undo }) => undo.kind === "none");
   return steps.slice(past + 1, at + 1).reverse();
@@ -54,7 +56,7 @@ function takenBackFrom(steps: readonly PlanStep[], at: number): readonly PlanSte
 interface StepProps {
   readonly number: number;
   readonly step: PlanStep;
-  /** Those that are taken back where this one comes to nothing, in that order. */
+  /** The steps to roll back if this step has no effect, in rollback order. */
   readonly back: readonly PlanStep[];
   readonly isOpen: boolean;
   readonly turn: () => void;
@@ -91,7 +93,7 @@ function Step({ number, step, back, isOpen, turn }: StepProps): ReactElement {
   );
 }
 
-/** What is approved along with a step: the commands that bring the cluster back where it comes to nothing. */
+/** Shows the rollback commands that run if a step has no effect. They are approved together with the step. */
 function TakenBack({
   steps,
   isFinal,
@@ -133,7 +135,7 @@ function Undo({ undo }: Pick<PlanStep, "undo">): ReactElement {
   );
 }
 
-/** Host, login and account of a command: the three that a person at night mixes up. */
+/** Shows the host, SSH login and account for a command, because they are easy to confuse. */
 export function Where({
   node,
   reachedAs,

@@ -28,21 +28,26 @@ import { Stages } from "./stages";
 interface PlanViewProps {
   readonly plan: Plan;
   readonly assessment: Assessment;
-  /** Why it may not run now, such as readings grown old; null when it may. */
+  /** The reason why the plan cannot run now, such as stale data. Null if it can run. */
   readonly obstacle: Sentence | null;
   readonly close: () => void;
-  /** Plans the same anew with a command of the person's own. */
+  /** Recreates the plan with a custom command. */
   readonly draw: (command: string) => void;
 }
 
-/** A plan to read and to approve: what is done on the left, what it means on the right, the decision always in sight. */
+/**
+ * Shows a plan for review: the steps on the left, the impact and checks on the right, and the approval controls in a
+ * fixed footer.
+ */
 export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewProps): ReactElement {
   const { word, said } = useWords();
   const { title } = useActWords();
   const isExpired = useClock((now) => now >= plan.expiresAt);
   const since = objectionsSince(plan, assessment);
   const [typed, setTyped] = useState(plan.command ?? "");
-  /** What is read is what runs: a command that was only typed is in no plan yet. */
+  /**
+   * Block approval while the entered command differs from the planned one, so that only the reviewed command can run.
+   */
   const isPlanned = typed.trim() === (plan.command ?? "");
   return (
     <>
@@ -158,7 +163,7 @@ interface ApprovalProps {
   readonly close: () => void;
 }
 
-/** What confirms a plan grows with what it risks; Enter and paste never do. */
+/** The approval form. Riskier plans require typed confirmation, and neither Enter nor paste can confirm a plan. */
 function Approval({ plan, isOpen, close }: ApprovalProps): ReactElement {
   const { word } = useWords();
   const { title } = useActWords();

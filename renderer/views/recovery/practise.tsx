@@ -3,7 +3,10 @@ import { useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { useWords } from "../../i18n/words";
 
-/** How to do any of a cluster's recoveries where nothing is at stake. The installed app carries no servers, so it tells the command. */
+/**
+ * Shows the command for practising a recovery on a disposable cluster. The installed app cannot start one because it
+ * bundles no servers.
+ */
 export function Practise({ recoveries, nodes }: Pick<Assessment, "recoveries" | "nodes">): ReactElement {
   const { word } = useWords();
   const [chosen, choose] = useState(recoveries[0]?.action ?? "");

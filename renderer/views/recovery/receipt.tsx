@@ -46,14 +46,17 @@ interface StoryLine {
   readonly text: string;
 }
 
-/** What was reached, how long it was down, what may be lost, the story, what is left to do, and all of it to pass on. */
+/**
+ * Summarises a completed run: the outcome, downtime, possible data loss, timeline and next steps, with buttons for
+ * sharing.
+ */
 export function Receipt({ run, assessment }: ReceiptProps): ReactElement {
   const { word, said, language } = useWords();
   const { title } = useActWords();
   const story = useStory(run, assessment);
   const lag = useLastLag(assessment, run, run.approvedAt);
   const took = formatUnit(Math.max(0, (run.endedAt ?? run.approvedAt) - run.approvedAt), "duration", language);
-  // Of what was to be so in the end the first is what people waited for.
+  // The plan's first goal is the most important one, so use it as the headline.
   const [outcome = word("ui/run.done"), ...alsoSeen] = run.goal.map(said);
   const costs = [story.downFor, word("ui/run-took", { took }), lag].filter((one) => one !== null).join(" ");
   const forChat = [
@@ -108,14 +111,14 @@ export function Receipt({ run, assessment }: ReceiptProps): ReactElement {
   );
 }
 
-/** What the events and the run tell together, in the order in which it happened. */
+/** Merges the outage events and the run's steps into a chronological timeline. */
 function useStory(
   run: RunRecord,
   { clusterId }: Assessment,
 ): { readonly downFor: string | null; readonly lines: readonly StoryLine[] } {
   const { word, said, language } = useWords();
   const { title } = useActWords();
-  // The last hour is asked for again sooner than the day.
+  // For a recent run, load only the last hour, which refreshes more often than the full day.
   const isRecent = useClock((now) => now - run.approvedAt < hourMs / 2);
   const past = usePast(clusterId, isRecent ? hourMs : dayMs);
   const outage = past === null ? null : findOutage(past, run);
@@ -165,7 +168,7 @@ function useStory(
   };
 }
 
-/** In words what was critical first while it was down; null where that was not kept. */
+/** Describes the first critical finding of an outage. Returns null if none was recorded. */
 function useCause(past: Past | null, outage: Stretch | null): string | null {
   const tell = useHappeningWords();
   if (past === null || outage === null) return null;
@@ -179,13 +182,16 @@ function useCause(past: Past | null, outage: Stretch | null): string | null {
   return first === undefined ? null : tell(first);
 }
 
-/** Of many steps those that cannot be taken back tell the story, and what went wrong; all of them stand below with their answers. */
+/**
+ * Selects the steps for the timeline. For a long run, only irreversible and failed steps are included; the full list
+ * appears below.
+ */
 function toldSteps(steps: readonly RunStep[]): readonly RunStep[] {
   const telling = steps.filter(({ step, state }) => state === "broken" || (step.changes && step.undo.kind === "none"));
   return steps.length > mostSteps && telling.length > 0 ? telling : steps;
 }
 
-/** The story as text, for the people who wait for it. */
+/** A button that copies the run's summary as plain text. */
 function Copy({ text }: { readonly text: string }): ReactElement {
   const { word } = useWords();
   const [isCopied, setCopied] = useState(false);
@@ -200,7 +206,7 @@ function Copy({ text }: { readonly text: string }): ReactElement {
   );
 }
 
-/** What is still found of the cluster: the recovery brought it back, not always whole. */
+/** Lists the findings that remain after a recovery, with their recommended actions. */
 function LeftToDo({
   run,
   assessment,
@@ -213,9 +219,9 @@ function LeftToDo({
   const { word, said, has } = useWords();
   const { title } = useActWords();
   const { clusterId, findings, recoveries } = assessment;
-  // What was read before the last step names the very thing that the run has mended.
+  // Ignore findings from before the last step, because they include the problem that the run just fixed.
   const left = isReadSince ? worstFirst(findings) : [];
-  // The next run waits for this one to be acknowledged. Choosing the next step on its receipt does that.
+  // The next run requires this one to be acknowledged, so acknowledge it when the user chooses a follow-up action.
   const planNext = async (wanted: Wanted): Promise<void> => {
     if (run.needsAcknowledgement) {
       const note = word("ui/acknowledged-by-next", { act: title(wanted) });

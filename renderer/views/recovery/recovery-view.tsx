@@ -23,11 +23,11 @@ import { RunView } from "./run-view";
 
 interface RecoveryViewProps {
   readonly assessment: Assessment;
-  /** What another page asked to be planned; null for none. */
+  /** The recovery that another page asked to plan, or null. */
   readonly wanted: Wanted | null;
 }
 
-/** What can be done, the plan of it, the run, and what became of it. */
+/** The Recoveries tab: available actions, the plan under review, the current run and earlier runs. */
 export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactElement {
   const { word, language } = useWords();
   const now = useNow();
@@ -70,7 +70,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
         />
       </>
     );
-  // What is under way, or waits for a word, comes before what else could be done.
+  // Show a run that is in progress or unacknowledged above the available actions.
   const [newest, ...older] = own;
   const isFirst = newest !== undefined && (isOwed(newest) || newest.needsAcknowledgement);
   const past = isFirst ? older : own;
@@ -107,7 +107,10 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
   );
 }
 
-/** Plans what another page asked for, once; going back to this page later does not ask again. */
+/**
+ * Plans the recovery that another page requested, then removes it from the route so that navigating back does not plan
+ * it again.
+ */
 function useWanted(
   clusterId: string,
   wanted: Wanted | null,
@@ -121,7 +124,7 @@ function useWanted(
   }, [clusterId, wanted]);
 }
 
-/** One line; what became of it is drawn when it is opened. */
+/** A collapsed row for an earlier run. Its details are rendered only when it is expanded. */
 function PastRun(parts: {
   readonly run: RunRecord;
   readonly assessment: Assessment;
@@ -153,14 +156,14 @@ function isOwed({ endedAt, state, acknowledgement }: RunRecord): boolean {
   return endedAt === null || (state === "in-doubt" && acknowledgement === null);
 }
 
-/** Runs that are still owed an answer stand before all others. */
+/** Sorts runs newest first, with unfinished and unresolved runs at the top. */
 function newestFirst(runs: readonly RunRecord[]): readonly RunRecord[] {
   return runs.toSorted(
     (one, other) => Number(isOwed(other)) - Number(isOwed(one)) || other.approvedAt - one.approvedAt,
   );
 }
 
-/** Old readings offer no recovery. */
+/** Returns a blocker message if the assessment is too stale to plan a recovery, or null otherwise. */
 function staleness(assessment: Assessment, now: number, language: Language): Sentence | null {
   if (!isStale(assessment, now)) return null;
   const ageMs = Math.max(0, now - assessment.takenAt);

@@ -10,7 +10,7 @@ import { ask, keepRun } from "../../state/store";
 export const underWay: readonly RunRecord["state"][] = ["approved", "running", "verifying", "undoing"];
 const settled: readonly RunRecord["state"][] = ["done", "failed", "stopped"];
 
-/** Plans what takes a run back, or what it left to do. */
+/** Plans the rollback of a run, or its remaining steps. */
 export type PlanAfter = (run: RunRecord, what: "undo" | "rest") => Promise<void>;
 
 interface RunAsksProps {
@@ -18,7 +18,7 @@ interface RunAsksProps {
   readonly planAfter: PlanAfter;
 }
 
-/** What may be asked of a run where it stands now. */
+/** The controls available for a run in its current state: stop, resolve, continue, roll back and acknowledge. */
 export function RunAsks({ run, planAfter }: RunAsksProps): ReactElement {
   const { word, said } = useWords();
   const { runId, undoObstacle, state } = run;
@@ -61,7 +61,7 @@ export function RunAsks({ run, planAfter }: RunAsksProps): ReactElement {
   );
 }
 
-/** The next run waits until somebody has looked at this one, and who goes on with it has. */
+/** A button that continues a rolling operation. It also acknowledges the run, which the next run requires. */
 function GoOn({ run, planAfter }: RunAsksProps): ReactElement | null {
   const { word } = useWords();
   const turns = turnsLeftBy(run);
@@ -88,7 +88,10 @@ interface AcknowledgeProps {
   readonly put: (reply: ReturnType<typeof request<"recovery:stop">>) => Promise<void>;
 }
 
-/** Shown above a new plan: the runner would refuse it while a recent run is not acknowledged. */
+/**
+ * An acknowledgement form shown above a new plan, because the runner refuses the plan while a recent run is
+ * unacknowledged.
+ */
 export function AcknowledgeFirst({ run }: { readonly run: RunRecord }): ReactElement {
   const { word } = useWords();
   const { title } = useActWords();
@@ -104,7 +107,7 @@ export function AcknowledgeFirst({ run }: { readonly run: RunRecord }): ReactEle
   );
 }
 
-/** Filled in already: who has something to add writes it, nobody is made to. */
+/** The acknowledgement form. The note is prefilled with the run's outcome, so editing it is optional. */
 function Acknowledge({ run, put }: AcknowledgeProps): ReactElement {
   const { word, said } = useWords();
   const [note, setNote] = useState(() => (run.verdict === null ? word(`ui/run.${run.state}`) : said(run.verdict)));

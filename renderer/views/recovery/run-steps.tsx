@@ -30,11 +30,11 @@ const signs: Readonly<Record<RunStep["state"], ReactElement>> = {
 
 interface RunStepsProps {
   readonly steps: readonly RunStep[];
-  /** Of the cluster now: a host that fell silent is told of. */
+  /** The current state of the cluster's hosts, used to warn if a step's host is unreachable. */
   readonly nodes: Assessment["nodes"];
 }
 
-/** The steps of a run with what became of each; command and answer are one click away. */
+/** Lists a run's steps with their outcomes. Each step expands to show its command and output. */
 export function RunSteps({ steps, nodes }: RunStepsProps): ReactElement {
   return (
     <ol className="plain-list steps">
@@ -104,7 +104,7 @@ function Took({ step: { startedAt, endedAt, state } }: { readonly step: RunStep 
 
 const answerMs = 5_000;
 
-/** A command whose host no longer answers goes on there: said as soon as it is seen, not when the deadline is over. */
+/** Warns as soon as a running step's host is slow or unreachable, without waiting for the step's deadline. */
 function Silence({
   step,
   nodes,
@@ -117,7 +117,7 @@ function Silence({
   const isSilent = nodes.some((one) => one.node === node && one.reachability.state !== "reachable");
   const isLate = useClock((now) => step.state === "sent" && now - (step.startedAt ?? now) > answerMs);
   if (step.state !== "sent") return null;
-  // A cut link is certain only after twenty seconds or more.
+  // Show an early notice, because detecting a lost connection takes twenty seconds or more.
   if (!isSilent)
     return isLate && step.reason === null ? (
       <p className="dim" role="status">

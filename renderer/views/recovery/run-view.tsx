@@ -19,7 +19,7 @@ interface RunViewProps {
   readonly planAfter: PlanAfter;
 }
 
-/** The run that matters now: live while it is under way, a receipt once it is proven. */
+/** Shows a run: live progress while it is active, and a receipt once it has been verified. */
 export function RunView({ run, assessment, planAfter }: RunViewProps): ReactElement {
   const { word } = useWords();
   const { title } = useActWords();
@@ -78,7 +78,7 @@ function Standing({ run, isLive, assessment }: StandingProps): ReactElement {
   );
 }
 
-/** A server that was stopped for another one and is still down: what a person does about it, and what to look at first. */
+/** Shows what to check and which commands to run to restore a server that a failed recovery left stopped. */
 function ByHand({ isUnsent, commands }: NonNullable<RunRecord["byHand"]>): ReactElement {
   const { word } = useWords();
   return (

@@ -3,7 +3,7 @@ import { useWords } from "../../i18n/words";
 
 const stages = ["plan", "runs", "proven"] as const;
 
-/** Where a recovery stands: its plan is read, it runs, it is proven. */
+/** Shows the current stage of a recovery: review, running or verified. */
 export function Stages({ now }: { readonly now: (typeof stages)[number] }): ReactElement {
   const { word } = useWords();
   return (

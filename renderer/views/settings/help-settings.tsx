@@ -4,7 +4,7 @@ import { request } from "../../api";
 import { useWords } from "../../i18n/words";
 import { ask, useStore } from "../../state/store";
 
-/** Which version this is, and what a person attaches to a report of a fault. */
+/** The Help section of Settings: the app version, the debug log switch and the diagnostics export. */
 export function HelpSettings(): ReactElement {
   const { word } = useWords();
   const preferences = useStore((state) => state.preferences);

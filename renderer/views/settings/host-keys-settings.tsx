@@ -7,7 +7,10 @@ import { request } from "../../api";
 import { useWords } from "../../i18n/words";
 import { ask } from "../../state/store";
 
-/** Where a known host key is replaced, by a person who types the host's name; and where stopped passwords are let go on. */
+/**
+ * The Settings section for replacing a known host key (confirmed by typing the host name) and resuming suspended
+ * password logins.
+ */
 export function HostKeysSettings(): ReactElement {
   const { word } = useWords();
   const [host, setHost] = useState("");

@@ -5,7 +5,7 @@ import { request } from "../../api";
 import { useWords, type Words } from "../../i18n/words";
 import { ask } from "../../state/store";
 
-/** Which passwords and passphrases are kept, by name only, and where each is forgotten. */
+/** Lists the saved passwords and passphrases by name, without their values, and lets the user delete them. */
 export function KeptSecretsSettings(): ReactElement {
   const { word, said } = useWords();
   const [secrets, setSecrets] = useState<KeptSecrets | null>(null);

@@ -9,7 +9,7 @@ interface NotificationSettingsProps {
   readonly change: (changed: Partial<Preferences>) => void;
 }
 
-/** When a person may be called, and when not. */
+/** The settings for system notifications, sounds and quiet hours. */
 export function NotificationSettings({ preferences, change }: NotificationSettingsProps): ReactElement {
   const { word } = useWords();
   const { notifies = true, sounds = false, quietHours } = preferences;
@@ -62,7 +62,7 @@ function clock(minute: number): string {
   return [Math.floor(minute / 60), minute % 60].map((part) => String(part).padStart(2, "0")).join(":");
 }
 
-/** Null while it is being typed. */
+/** Parses HH:MM into minutes since midnight. Returns null while the input is incomplete. */
 function minuteOf(typed: string): number | null {
   const [, hours, minutes] = /^(\d\d):(\d\d)/.exec(typed) ?? [];
   return hours === undefined ? null : Number(hours) * 60 + Number(minutes);

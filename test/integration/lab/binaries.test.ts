@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { chooseNewest } from "../../../tools/lab/embedded/binaries";
 import { chooseInstallLine } from "../../../tools/lab/embedded/install-postgres";
 
-it("chooses the newest server, and none that is too old, broken or only a client", () => {
+it("chooses the newest server and skips installations that are too old, broken or client-only", () => {
   const root = mkdtempSync(join(tmpdir(), "evenkeel-binaries-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const install = (version: string, programs = ["postgres", "initdb", "pg_ctl"], exitCode = 0) => {
@@ -26,6 +26,6 @@ it.each([
   ["linux", 'ID="opensuse-leap"\nID_LIKE="suse opensuse"\n', "zypper"],
   ["linux", "VERSION_ID=arch\nID=nixos\n", "your package manager"],
   ["darwin", "", "brew install"],
-])("names the line that installs PostgreSQL on %s %j", (platform, osRelease, expected) => {
+])("returns the command that installs PostgreSQL on %s %j", (platform, osRelease, expected) => {
   expect(chooseInstallLine(platform, osRelease)).toContain(expected);
 });

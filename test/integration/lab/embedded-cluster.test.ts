@@ -28,7 +28,7 @@ function ssh(cluster: EmbeddedCluster, node: string, command: string): Promise<{
   return runFile("ssh", ["-F", cluster.sshConfigPath, "-o", "BatchMode=yes", node, command]);
 }
 
-/** Ids of living processes whose command line names the directory; ended ones that nobody has reaped yet do not count. */
+/** Returns the PIDs of running processes whose command line contains the directory. Zombie processes are excluded. */
 function processesNaming(directory: string): readonly string[] {
   const listing = execFileSync("ps", ["-A", "-o", "pid=,stat=,args="], { encoding: "utf8" });
   return listing.split("\n").filter((line) => line.includes(directory) && !/^\s*\d+ Z/.test(line));
@@ -73,7 +73,7 @@ for (const source of sources) {
         ]);
       });
 
-      it("lets the system's own ssh in, to each node by its name and as its account", async () => {
+      it("accepts logins from the system ssh client on every node, by node name and account", async () => {
         for (const node of cluster.nodes) {
           const { stdout } = await ssh(cluster, node.name, "id -un; hostname");
           const [account, hostname] = stdout.trim().split("\n");
@@ -82,7 +82,7 @@ for (const source of sources) {
         }
       });
 
-      it.skipIf(!canMakeAccounts)("keeps its nodes' account when the machine gets another one meanwhile", async () => {
+      it.skipIf(!canMakeAccounts)("keeps the nodes' account when another account is added to the machine", async () => {
         const passing = await makeAccount("/bin/sh");
         try {
           for (const node of cluster.nodes)
@@ -92,7 +92,7 @@ for (const source of sources) {
         }
       });
 
-      it("shows a node its own server's processes only", async (context) => {
+      it("shows each node only the processes of its own server", async (context) => {
         if (cluster.seclusion === "none")
           context.skip("this machine forbids namespaces, so every node sees all processes");
         const { stdout } = await ssh(cluster, "keel-2", "ps -A -o args=");
@@ -100,7 +100,7 @@ for (const source of sources) {
         expect(stdout).not.toContain(cluster.nodes[0].dataDirectory);
       });
 
-      it("takes a login on the Unix socket by peer through an SSH forwarding", async () => {
+      it("accepts peer authentication on the Unix socket through SSH forwarding", async () => {
         const node = cluster.nodes[1];
         const local = join(cluster.directory, "client", ".s.PGSQL.5432");
         const remote = join(node.socketDirectory, `.s.PGSQL.${node.postgresPort}`);
@@ -124,7 +124,7 @@ for (const source of sources) {
         }
       });
 
-      it("hangs a server and wakes it again", async () => {
+      it("suspends and resumes a server", async () => {
         cluster.hang("keel-3");
         const postmaster = serverOf(cluster.nodes[2].dataDirectory)?.postmaster ?? -1;
         expect(execFileSync("ps", ["-p", String(postmaster), "-o", "stat="], { encoding: "utf8" })).toMatch(/^T/);
@@ -132,19 +132,19 @@ for (const source of sources) {
         expect(await cluster.psql("keel-3", "SELECT pg_is_in_recovery() AS standby")).toEqual([{ standby: true }]);
       });
 
-      it("kills the primary's server and no other", async () => {
+      it("kills only the primary's server", async () => {
         const before = serverOf(cluster.nodes[0].dataDirectory);
         expect(before?.children.length).toBeGreaterThan(3);
         const killed = await cluster.killPrimary();
         expect(killed.name).toBe("keel-1");
         expect(cluster.nodes.map((node) => cluster.isRunning(node.name))).toEqual([false, true, true]);
-        // A stale postmaster.pid stays, as after a real kill, and is not believed.
+        // The stale postmaster.pid remains, as after a real kill, and must be ignored.
         expect(existsSync(join(killed.dataDirectory, "postmaster.pid"))).toBe(true);
         expect(() => cluster.kill("keel-1")).toThrow("no PostgreSQL server runs on keel-1");
         expect((await ssh(cluster, "keel-1", "echo still here")).stdout).toBe("still here\n");
       });
 
-      it("takes the killed primary back as a standby of the new one when it had streamed everything", async () => {
+      it("rejoins the killed primary as a standby of the new primary if all its WAL was streamed", async () => {
         await cluster.psql("keel-2", "SELECT pg_promote(true, 30)");
         await cluster.psql("keel-2", "SELECT pg_create_physical_replication_slot('slot_keel_1', true)");
         const [old, fresh] = cluster.nodes;
@@ -185,7 +185,7 @@ for (const source of sources) {
   );
 }
 
-describe.skipIf(whatIsMissing() !== null && !inCi)("embedded cluster whose starter is killed", () => {
+describe.skipIf(whatIsMissing() !== null && !inCi)("embedded cluster whose parent process is killed", () => {
   it("leaves no process and no file", async () => {
     const directory = mkdtempSync(join(tmpdir(), "keel-"));
     const segmentsBefore = sharedMemorySegments();
@@ -207,7 +207,7 @@ describe.skipIf(whatIsMissing() !== null && !inCi)("embedded cluster whose start
     expect(sharedMemorySegments()).toBe(segmentsBefore);
   }, 60_000);
 
-  it("refuses a directory that holds something", async () => {
+  it("refuses a directory that is not empty", async () => {
     const directory = mkdtempSync(join(tmpdir(), "keel-"));
     execFileSync("touch", [join(directory, "kept")]);
     await expect(startEmbeddedCluster({ directory })).rejects.toThrow("is not empty");
@@ -229,7 +229,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** How many System V segments there are, or nothing where the kernel does not list them. */
+/** Returns the number of System V shared memory segments, or null if the kernel does not list them. */
 function sharedMemorySegments(): number | null {
   const listing = "/proc/sysvipc/shm";
   return existsSync(listing) ? readFileSync(listing, "utf8").trim().split("\n").length : null;

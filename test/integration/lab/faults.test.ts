@@ -8,7 +8,7 @@ const why = whyNoLab();
 const inCi = process.env["CI"] === "true";
 const redis = "redis-server";
 
-/** The system's own ssh, which gives up after three seconds. */
+/** Runs a command with the system ssh client, with a three-second timeout. */
 async function ssh(lab: Lab, host: string, command: string): Promise<{ stdout: string; stderr: string; code: number }> {
   const options = ["-F", lab.sshConfigPath, "-o", "BatchMode=yes", "-o", "ConnectTimeout=3"];
   try {
@@ -21,7 +21,7 @@ async function ssh(lab: Lab, host: string, command: string): Promise<{ stdout: s
 
 describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` (skipped: ${why})`}`, () => {
   let lab: Lab;
-  /** Whether a host answers a ping from another, which goes by address and by IP alone. */
+  /** Returns whether one host can ping another by IP address. */
   const reaches = async (from: string, to: string): Promise<boolean> =>
     (await lab.attempt(from, `ping -c 1 -W 1 ${to}`)).code === 0;
   const pings = async (host: string): Promise<string> =>
@@ -34,7 +34,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
   });
   afterAll(async () => lab.stop());
 
-  it("kill: the service is dead and stays so until it is revived", async () => {
+  it("kill: the service stays down until it is revived", async () => {
     await lab.faults.kill("r6", redis);
     expect(await state("r6")).toBe("failed");
     expect(await pings("r6")).toContain("Connection refused");
@@ -42,7 +42,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect(await pings("r6")).toBe("PONG");
   });
 
-  it("kill with restarts: the unit starts it again by itself", async () => {
+  it("kill with restarts: systemd restarts the service automatically", async () => {
     const before = await lab.run("r6", `systemctl show -P MainPID ${redis}`);
     await lab.faults.kill("r6", redis, { restarts: true });
     await expect.poll(() => pings("r6"), { timeout: 20_000 }).toBe("PONG");
@@ -50,11 +50,11 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect((await lab.run("r6", `systemctl show -P NRestarts ${redis}`)).trim()).toBe("1");
   });
 
-  it("kill of what does not run says so", async () => {
+  it("kill: fails if the service is not running", async () => {
     await expect(lab.faults.kill("r6", "etcd")).rejects.toThrow("no process of etcd runs");
   });
 
-  it("hang: connections are accepted and never answered, and the unit still counts as active", async () => {
+  it("hang: connections are accepted but get no response, and the unit is still active", async () => {
     await lab.faults.hang("r6", redis);
     expect((await lab.attempt("r6", "timeout 2 redis-cli ping")).code).toBe(124);
     expect(await state("r6")).toBe("active");
@@ -62,7 +62,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect(await pings("r6")).toBe("PONG");
   });
 
-  it("freeze: the host answers pings and accepts SSH, which then stays silent", async () => {
+  it("freeze: the host answers pings and accepts SSH connections, but SSH does not respond", async () => {
     lab.faults.freeze("r6");
     expect(await reaches("r1", "r6")).toBe(true);
     expect((await ssh(lab, "r6", "true")).stderr).toContain("timed out during banner exchange");
@@ -70,7 +70,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect((await ssh(lab, "r6", "hostname")).stdout).toBe("r6\n");
   });
 
-  it("switched off: nothing answers; on again: what was written is there", async () => {
+  it("power off and on: the host is unreachable while off and keeps its data", async () => {
     await lab.run("r6", "echo kept > /root/note; echo kept > /var/lib/redis/note");
     await lab.faults.switchOff("r6");
     expect(await reaches("r1", "r6")).toBe(false);
@@ -81,7 +81,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     await expect.poll(() => pings("r6"), { timeout: 20_000 }).toBe("PONG");
   });
 
-  it("partition: the groups do not reach each other, the desktop reaches all, until healed", async () => {
+  it("partition: the groups cannot reach each other until healed, while the client reaches all hosts", async () => {
     await lab.faults.partition(["r1", "r2"], ["r3"]);
     expect([await reaches("r1", "r3"), await reaches("r3", "r2"), await reaches("r1", "r2")]).toEqual([
       false,
@@ -93,7 +93,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect([await reaches("r1", "r3"), await reaches("r3", "r2")]).toEqual([true, true]);
   });
 
-  it("partition from the desktop: SSH is silent and the hosts reach each other", async () => {
+  it("partition from the client: SSH times out while the hosts still reach each other", async () => {
     await lab.faults.partition(["desktop"], ["r3"]);
     expect((await ssh(lab, "r3", "true")).stderr).toContain("Connection timed out");
     expect(await reaches("r1", "r3")).toBe(true);
@@ -113,11 +113,11 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect(await reaches("r1", "r2")).toBe(true);
   });
 
-  it("packet loss: about so many pings are lost, and none afterwards", async () => {
+  it("packet loss: roughly the expected share of pings is lost, and none after the fault is removed", async () => {
     const lostPercent = async (): Promise<number> =>
       Number(/([\d.]+)% packet loss/.exec((await lab.attempt("r1", "ping -c 200 -i 0.005 -W 1 r3")).stdout)?.[1]);
     await lab.faults.losePackets("r3", 30);
-    // 30 % each way is 51 % of the round trips.
+    // A loss of 30% in each direction loses 51% of round trips.
     const lost = await lostPercent();
     expect(lost).toBeGreaterThan(30);
     expect(lost).toBeLessThan(72);
@@ -125,7 +125,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect(await lostPercent()).toBe(0);
   });
 
-  it("delay: a round trip takes twice as long, and not afterwards", async () => {
+  it("delay: a round trip takes twice the delay until the fault is removed", async () => {
     const fastestMs = async (): Promise<number> =>
       Number(/= ([\d.]+)\//.exec((await lab.attempt("r1", "ping -c 5 -i 0.2 r3")).stdout)?.[1]);
     await lab.faults.delayPackets("r3", 40, 5);
@@ -135,7 +135,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect(await fastestMs()).toBeLessThan(40);
   });
 
-  it("rate: 60 kB take seconds at 256 kbit/s", async () => {
+  it("rate limit: 60 kB takes seconds at 256 kbit/s", async () => {
     await lab.faults.limitRate("r3", 256);
     const started = Date.now();
     expect((await ssh(lab, "r3", "head -c 60000 /dev/urandom")).code).toBe(0);
@@ -144,7 +144,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect(await lab.run("r3", "tc qdisc show dev eth0")).not.toContain("tbf");
   });
 
-  it("slow CPU: a second of work takes ten and more, and less again afterwards", async () => {
+  it("slow CPU: work takes at least ten times as long until the limit is removed", async () => {
     const elapsedOverWorked = async (): Promise<number> => {
       const work = "i=0; while [ $i -lt 60000 ]; do i=$((i+1)); done; times";
       const script = `read -r from _ < /proc/uptime; ${work}; read -r to _ < /proc/uptime; echo $from $to`;
@@ -160,7 +160,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect(await elapsedOverWorked()).toBeLessThan(slow);
   });
 
-  it("out of memory: the kernel kills the service, on that host only, and sshd lives", async () => {
+  it("out of memory: the kernel kills the service on that host only, and sshd survives", async () => {
     const pid = (host: string): Promise<string> => lab.run(host, `systemctl show -P MainPID ${redis}`);
     const before = [await pid("r5"), await pid("r6")];
     await lab.faults.exhaustMemory("r6", redis);
@@ -171,7 +171,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect((await ssh(lab, "r6", "hostname")).stdout).toBe("r6\n");
   });
 
-  it("disk full: df says so on that host, the service cannot write, and can afterwards", async () => {
+  it("disk full: df shows no free space and the service cannot write until space is freed", async () => {
     const free = async (host: string): Promise<string> => lab.run(host, "df -PT /var/lib/redis | tail -1");
     await lab.faults.fillDisk("r6");
     expect(await free("r6")).toMatch(/ext4 .* 100% \/var\/lib\/redis/);
@@ -184,7 +184,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     await lab.run("r6", "rm -f /var/lib/redis/more");
   });
 
-  it("clock skew: date is ahead, also as the product asks it, and right afterwards", async () => {
+  it("clock skew: date is ahead, including when Evenkeel runs it, until the clock is restored", async () => {
     const aheadSeconds = async (): Promise<number> =>
       Number((await ssh(lab, "r6", "PATH=/usr/sbin:/usr/bin:/sbin:/bin date +%s")).stdout) - Date.now() / 1000;
     await lab.faults.skewClock("r6", 120);
@@ -193,7 +193,7 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect(Math.abs(await aheadSeconds())).toBeLessThan(10);
   });
 
-  it("garble: a program's answer comes behind bytes that are no text, and clean afterwards", async () => {
+  it("garble: a program's output is preceded by binary data until the fault is removed", async () => {
     const clean = (await ssh(lab, "r6", "redis-cli ping")).stdout;
     await lab.faults.garble("r6", "redis-cli");
     const garbled = (await ssh(lab, "r6", "redis-cli ping")).stdout;
@@ -203,14 +203,14 @@ describe.skipIf(why !== null && !inCi)(`the lab's faults${why === null ? "" : ` 
     expect((await ssh(lab, "r6", "redis-cli ping")).stdout).toBe(clean);
   });
 
-  it("greeted logins: every command's output has a greeting before it, and none afterwards", async () => {
+  it("login greeting: every command's output starts with a greeting until the fault is removed", async () => {
     await lab.faults.greetLogins("r6");
     expect((await ssh(lab, "r6", "hostname")).stdout).toBe("Welcome, this host is watched.\nr6\n");
     await lab.faults.greetNobody("r6");
     expect((await ssh(lab, "r6", "hostname")).stdout).toBe("r6\n");
   });
 
-  it("sshd stopped: SSH is refused and the service goes on", async () => {
+  it("sshd stopped: SSH is refused and the service keeps running", async () => {
     await lab.faults.stopSshd("r6");
     expect((await ssh(lab, "r6", "true")).stderr).toContain("Connection refused");
     expect(await pings("r6")).toBe("PONG");

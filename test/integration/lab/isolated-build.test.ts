@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { listMountsUnder, removeUnfinishedBuild, runIsolatedBuild } from "../../../tools/lab/hosts/isolated-build";
 import { whyNoLab } from "../../../tools/lab/why-no-lab";
 
-describe.skipIf(whyNoLab() !== null)("a build of the lab", () => {
+describe.skipIf(whyNoLab() !== null)("an isolated lab build", () => {
   let directory: string;
   let work: string;
   let outside: string;
@@ -41,7 +41,7 @@ describe.skipIf(whyNoLab() !== null)("a build of the lab", () => {
     expect([existsSync(work), existsSync(join(outside, "precious"))]).toEqual([false, true]);
   });
 
-  it("is ended when it takes too long", async () => {
+  it("is killed when it times out", async () => {
     await expect(runIsolatedBuild(["sleep", "600"], 200)).rejects.toMatchObject({ signal: "SIGKILL" });
   });
 

@@ -9,7 +9,7 @@ const listRoutes = (family: string): string[] =>
   );
 
 it.skipIf(whyNoLab() !== null)(
-  "a lab test has a network of its own, with a route to its lab and no other",
+  "a lab test runs in its own network namespace, with a route only to its lab",
   async () => {
     expect(readlinkSync("/proc/self/ns/net")).not.toBe(readlinkSync(`/proc/${process.ppid}/ns/net`));
     expect(listRoutes("-4")).toEqual([]);

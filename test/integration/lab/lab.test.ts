@@ -16,7 +16,7 @@ async function ssh(config: string, host: string, command: string): Promise<strin
   return (await runFile("ssh", ["-F", config, "-o", "BatchMode=yes", host, command])).stdout;
 }
 
-/** All that a lab puts on the machine, as the machine lists it; each list is empty when nothing is left. */
+/** Lists the resources that a lab holds on the machine, by kind. All lists are empty after a complete cleanup. */
 function tracesOf(lab: LabRecord): Readonly<Record<string, readonly string[]>> {
   const linesNaming = (what: string, program: string, ...args: readonly string[]): readonly string[] =>
     execFileSync(program, args, { encoding: "utf8" })
@@ -63,15 +63,15 @@ describe.skipIf(skipped)(`a lab${reason}`, () => {
     }
   });
 
-  it("lets admin in, who may use sudo", async () => {
+  it("allows admin to log in and use sudo", async () => {
     expect(await ssh(lab.adminSshConfigPath, "x1", "id -un; sudo -n id -un")).toBe("admin\nroot\n");
   });
 
-  it("keeps data on a disk of the host's own that df shows", async () => {
+  it("stores data on a separate disk that df shows", async () => {
     expect(await ssh(lab.sshConfigPath, "x1", "df -PT /var/lib/redis | tail -1")).toMatch(/^\/dev\/loop\d+ +ext4 /);
   });
 
-  it("keeps hosts from the machine's clock, kernel log, modules and devices, also behind the lab's back door", async () => {
+  it("denies hosts access to the machine's clock, kernel log, modules and devices, including for commands run without SSH", async () => {
     const attempts = "date -s @1; dmesg; mknod /tmp/disk b 7 0; hostname -I >/proc/sys/kernel/hostname";
     const { stdout, stderr } = await runFile("ssh", ["-F", lab.sshConfigPath, "x1", `${attempts}; true`]);
     expect(stderr.match(/Operation not permitted|Read-only file system/g)).toHaveLength(4);
@@ -79,13 +79,13 @@ describe.skipIf(skipped)(`a lab${reason}`, () => {
     expect((await lab.attempt("x1", "date -s @1")).stderr).toContain("Operation not permitted");
   });
 
-  it("gives no way out of the lab", async () => {
+  it("has no route out of the lab", async () => {
     expect(await ssh(lab.sshConfigPath, "x1", "ip route")).toBe(
       `${lab.record.network}.0/24 dev eth0 proto kernel scope link src ${lab.host("x1").address} \n`,
     );
   });
 
-  it("runs services under supervisor, runit and by hand too", async () => {
+  it("runs services under Supervisor, under runit and without a service manager", async () => {
     expect(await ssh(lab.sshConfigPath, "x1", "supervisorctl status redis")).toContain("RUNNING");
     expect(await ssh(lab.sshConfigPath, "x2", "sv status redis")).toMatch(/^run: /);
     await lab.faults.kill("x3", "redis-server");
@@ -93,7 +93,7 @@ describe.skipIf(skipped)(`a lab${reason}`, () => {
     await lab.run("x3", "redis-by-hand");
   });
 
-  it("stands beside another lab with hosts of the same names", async () => {
+  it("runs alongside another lab with the same host names", async () => {
     const other = await startLab("redis-supervised");
     try {
       expect(other.record.network).not.toBe(lab.record.network);
@@ -106,25 +106,25 @@ describe.skipIf(skipped)(`a lab${reason}`, () => {
     expect(await ssh(lab.sshConfigPath, "x1", "hostname")).toBe("x1\n");
   });
 
-  it("leaves nothing when stopped", async () => {
+  it("leaves nothing behind when stopped", async () => {
     expect(
       Object.entries(tracesOf(lab.record))
         .filter(([, found]) => found.length === 0)
         .map(([name]) => name),
     ).toEqual(
-      // The mounts are in the lab's own namespace from the beginning.
+      // No mounts are visible, because they exist only in the lab's own namespace.
       ["mounts"],
     );
     await lab.stop();
     expect(tracesOf(lab.record)).toSatisfy(isClean);
   });
 
-  it("says which clusters there are when one is asked for that is none", async () => {
+  it("lists the available clusters when an unknown one is requested", async () => {
     await expect(startLab("oracle")).rejects.toThrow('there is no cluster "oracle"; there are: redis-cluster, ');
   });
 });
 
-describe.skipIf(skipped)(`a lab whose starter is killed${reason}`, () => {
+describe.skipIf(skipped)(`a lab whose parent process is killed${reason}`, () => {
   const holdLab = async (): Promise<{ pid: number; record: LabRecord }> => {
     const script = join(import.meta.dirname, "../../../tools/lab/hosts/hold-lab.ts");
     const starter = spawn(process.execPath, ["--import", "tsx", script, "etcd"], {
@@ -135,14 +135,14 @@ describe.skipIf(skipped)(`a lab whose starter is killed${reason}`, () => {
     throw new Error("the starter ended and had said nothing");
   };
 
-  it("leaves nothing", async () => {
+  it("leaves nothing behind", async () => {
     const { pid, record } = await holdLab();
     expect(tracesOf(record)).not.toSatisfy(isClean);
     process.kill(pid, "SIGKILL");
     await expect.poll(() => tracesOf(record), { timeout: 20_000 }).toSatisfy(isClean);
   });
 
-  it("leaves nothing after the next start, also when its keeper is killed with it", async () => {
+  it("is cleaned up at the next start if its supervisor is killed too", async () => {
     const { pid, record } = await holdLab();
     process.kill(record.keeper.pid, "SIGKILL");
     process.kill(pid, "SIGKILL");

@@ -13,13 +13,13 @@ function run(program: string, ...words: readonly string[]): string {
   const { status, stdout, stderr } = spawnSync(join(here, "node_modules/.bin", program), words, {
     cwd: root,
     encoding: "utf8",
-    // This run's page of what is shown is none of its business.
+    // Keep the nested test run from adding its results to this run's engine coverage table.
     env: { ...process.env, EVENKEEL_KEEP_SHOWN: "" },
   });
   return status === 0 ? "" : `${stdout}${stderr}`;
 }
 
-it("writes an engine whose types, style, imports and words are right", { timeout: 300_000 }, () => {
+it("generates an engine that passes the type, lint, import and message checks", { timeout: 300_000 }, () => {
   for (const part of ["contract", "main", "preload", "renderer", "test", "tools"])
     cpSync(join(here, part), join(root, part), { recursive: true, filter: (path) => !path.endsWith("/recordings") });
   for (const file of ["package.json", "tsconfig.json", "vitest.config.ts", ".oxlintrc.json", ".oxfmtrc.json"])

@@ -19,14 +19,14 @@ function depthsOf(tests: readonly ShownTest[]): ReadonlyMap<string, string> {
   return promisesOf(depthPage(depthOf(recordings, tests)));
 }
 
-describe("the engine depth table", () => {
-  it("reads what a title says it shows", () => {
+describe("the engine coverage table", () => {
+  it("parses the engine and row from a test title", () => {
     expect(parseTitle("live: etcd / A: finds it", "passed")).toMatchObject({ kind: "live", engine: "etcd", row: "A" });
     expect(parseTitle("says something else", "passed")).toBeNull();
     expect(() => parseTitle("live: etcd: finds it", "passed")).toThrow("must read");
   });
 
-  it("calls live only what ran on real servers and passed", () => {
+  it("marks a row as live only if its tests passed on real servers", () => {
     const depths = depthsOf([
       test("live: etcd / A: finds it", "passed"),
       test("live: etcd / move-leader: moves it", "failed"),
@@ -43,14 +43,14 @@ describe("the engine depth table", () => {
     expect(depths.get("etcd / leader-hung")).toBe("not yet");
   });
 
-  it("notices a page that promises more than was shown", () => {
+  it("detects a page that claims more coverage than the run showed", () => {
     const shown = [test("live: etcd / A: finds it", "passed"), test("live: etcd / leader-hung: hangs", "passed")];
     const page = depthPage(depthOf(recordings, shown));
     expect(brokenPromises(page, depthOf(recordings, shown), shown)).toEqual([]);
     const less = [test("live: etcd / A: finds it", "passed"), test("live: etcd / leader-hung: hangs", "failed")];
     expect(brokenPromises(page, depthOf(recordings, less), less)).toHaveLength(1);
     const gone = [test("live: etcd / A: finds it", "skipped")];
-    // Without a lab the promise of A stands on its test; the other has none any more.
+    // Without a lab, the claim for row A holds because its test still exists. The other row no longer has a test.
     expect(brokenPromises(page, depthOf(recordings, gone), gone)).toEqual([
       'etcd / leader-hung: the page says "shown live", the run showed "not yet"',
     ]);
@@ -66,7 +66,7 @@ describe("the engine depth table", () => {
     expect(check(found)).toHaveLength(1);
   });
 
-  it("is committed for every engine and recovery there is", () => {
+  it("is committed with an entry for every engine and recovery", () => {
     const all = engines.map((engine) => recordingsOf(engine.id, engine.recoveries));
     writeRecordings(all);
     const promises = promisesOf(readFileSync("docs/engines.md", "utf8"));

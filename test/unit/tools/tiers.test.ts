@@ -56,13 +56,13 @@ describe("the scenarios of a CI run", () => {
     expect(divideIntoShares([...rotating, ...fillFile("mysql", 45)])).toHaveLength(shareCount + 1);
   });
 
-  it("name what is left out, with the share that runs it", () => {
+  it("list the omitted tests, with the share that runs each", () => {
     const { summary, scenarios } = selectForCi(all, engines, { commit: "0000000", only: "core" });
     expect(scenarios).toEqual(core);
     expect(summary).toContain("  test/live/hdfs.test.ts: 40 of 41 (share 1)");
   });
 
-  it("can be one share alone, whose files run whole", () => {
+  it("can be limited to one share, whose files run in full", () => {
     const { scenarios } = selectForCi(all, engines, { commit: "0000001", share: 1, only: "share" });
     expect(scenarios).toEqual(all.filter(({ file }) => file.includes("hdfs")));
     expect(() => selectForCi(all, engines, { commit: "0000000", share: 99 })).toThrow("no share 99");
@@ -74,7 +74,7 @@ describe("the scenarios of a CI run", () => {
     expect(all.filter(({ fullName }) => pattern.test(fullName))).toEqual([core[1]]);
   });
 
-  it("report a core row that no scenario has any more", () => {
+  it("report a core row that no longer has a scenario", () => {
     const stale = findStaleCoreRows(all, engines).join("\n");
     expect(stale).toContain('hdfs.test.ts has no scenario "A"');
     expect(stale).not.toContain('"take-over"');
@@ -94,7 +94,7 @@ it.each([
   expect(concernsEngine(one, engine)).toBe(expected);
 });
 
-it("finds the files that start a lab, also through a helper", () => {
+it("finds the files that start a lab, including through a helper", () => {
   expect(findLabFiles()).toEqual(
     expect.arrayContaining(["test/app/practise.test.ts", "test/integration/lab/lab.test.ts"]),
   );
@@ -104,7 +104,7 @@ it("finds the files that start a lab, also through a helper", () => {
 });
 
 describe("a stage", () => {
-  it("is counted by its last closing line, and its failures are repeated", () => {
+  it("takes its counts from the last summary line and repeats its failures", () => {
     const output = "9 passed, 0 failed, 0 skipped\nfailed: a test\n  its error\nother\n3 passed, 1 failed, 2 skipped";
     const outcome = evaluateStage(unit, 1, output);
     expect(outcome).toMatchObject({ passed: 3, failed: 1, skipped: 2, notes: ["failed: a test\n  its error"] });

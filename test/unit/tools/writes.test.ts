@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { seenOf } from "../../../tools/drill/writes";
 
-/** A write a second, each taken by the host of that letter. */
+/** Analyzes a series of writes, one per second. Each letter names the host that accepted the write. */
 const seen = (hosts: string, ...lost: readonly number[]) => {
   const writes = hosts
     .split("")
@@ -9,12 +9,12 @@ const seen = (hosts: string, ...lost: readonly number[]) => {
   return seenOf(writes, new Set(writes.map(({ id }) => id).filter((id) => !lost.includes(id))));
 };
 
-it("tells a failover from two leaders", () => {
+it("distinguishes a failover from two concurrent leaders", () => {
   expect(seen("aaa  bb")).toMatchObject({ hadTwoLeaders: false, outageMs: 3000, successor: "b" });
   expect(seen("aaabab").hadTwoLeaders).toBe(true);
 });
 
-it("tells the last writes of a replaced leader from any other loss", () => {
+it("distinguishes losing a replaced leader's last writes from other data loss", () => {
   expect(seen("aaabb", 2)).toMatchObject({ lostAtEnd: 1, lostOtherwise: 0 });
   expect(seen("aaabb", 1, 4)).toMatchObject({ lostAtEnd: 0, lostOtherwise: 2 });
   expect(seen("aaa", 2)).toMatchObject({ lostAtEnd: 0, lostOtherwise: 1 });

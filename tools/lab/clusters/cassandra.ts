@@ -2,20 +2,20 @@ import { setTimeout as pause } from "node:timers/promises";
 import { askCassandra } from "../cassandra-client";
 import type { ClusterRecipe, PlacedHost } from "./cluster-recipe";
 
-/** Cassandra 5: cs1 to cs3 in three racks of one data centre; clients on 9042. */
+/** Cassandra 5 on hosts cs1 to cs3, in three racks of one data center. Clients connect on port 9042. */
 export const cassandra = cassandraCluster("cassandra", "5.0.9", "cs", 130);
 
-/** Cassandra 4.1: cf1 to cf3. */
+/** Cassandra 4.1 on hosts cf1 to cf3. */
 export const cassandra4 = cassandraCluster("cassandra-4", "4.1.10", "cf", 140);
 
-/** Cassandra 5 alone on cn1. */
+/** A single Cassandra 5 node on host cn1. */
 export const cassandraSingle: ClusterRecipe = {
   ...cassandra,
   name: "cassandra-single",
   hosts: [{ name: "cn1", lastNumber: 137, memoryMb: 1024, disks: ["/var/lib/cassandra"] }],
 };
 
-/** Few, because a repair starts nodetool once for each. */
+/** The token count is low because a repair starts nodetool once per token. */
 const tokensEach = 2;
 
 function cassandraCluster(name: string, version: string, prefix: string, firstNumber: number): ClusterRecipe {
@@ -33,10 +33,13 @@ function cassandraCluster(name: string, version: string, prefix: string, firstNu
   };
 }
 
-/** A JVM on a busy machine takes minutes. */
+/** The timeout is long because a JVM can take minutes to start on a busy machine. */
 const servesWithinMs = 600_000;
 
-/** Until all know each other and tell one schema: one that is changed before that may never reach a node that was just being met (5.0). */
+/**
+ * Waits until the node knows all its peers and all report the same schema version. In Cassandra 5.0, a schema change
+ * made earlier may never reach a node that is still joining.
+ */
 async function untilJoined({ name, address }: PlacedHost, nodes: number): Promise<void> {
   let last: unknown = "";
   for (const end = Date.now() + servesWithinMs; Date.now() < end; await pause(250)) {
@@ -55,7 +58,10 @@ async function untilJoined({ name, address }: PlacedHost, nodes: number): Promis
   throw new Error(`${name} has not joined the others after ${servesWithinMs / 60_000} minutes: ${String(last)}`);
 }
 
-/** Tokens dealt out in turn: an even ring that is the same every time, and no node has to wait for another to take its own. */
+/**
+ * Assigns tokens round-robin. The ring is balanced and identical on every run, and no node has to wait for another to
+ * allocate its tokens.
+ */
 function tokensOf(index: number, nodes: number): string {
   const step = 2n ** 64n / BigInt(tokensEach * nodes);
   return Array.from({ length: tokensEach }, (_, turn) =>

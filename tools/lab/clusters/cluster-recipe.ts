@@ -1,16 +1,16 @@
 import { setTimeout as pause } from "node:timers/promises";
 
-/** One host of a cluster as its recipe wants it. */
+/** The specification of one host in a cluster recipe. */
 export interface HostWish {
   readonly name: string;
-  /** The last number of its address; different for every host of every cluster. */
+  /** The last octet of the host's IP address. Must be unique among clusters that run in the same lab. */
   readonly lastNumber: number;
   readonly memoryMb: number;
-  /** Directories that lie on a disk of the host's own. */
+  /** Directories that are mounted from a separate disk on the host. */
   readonly disks: readonly string[];
 }
 
-/** Files above the hosts' root file system, which `layers/NAME/make.sh` lays down for a version. */
+/** A file system layer on top of the hosts' root file system, built by `layers/NAME/make.sh` for the given version. */
 export interface LayerWish {
   readonly name: string;
   readonly version: string;
@@ -20,27 +20,33 @@ export interface PlacedHost extends HostWish {
   readonly address: string;
 }
 
-/** Runs a shell script as root on a host; gives its output, rejects when it fails. */
+/** Runs a shell script as root on a host. Resolves to its output, or rejects if the script fails. */
 export type RunOn = (host: string, script: string) => Promise<string>;
 
-/** A cluster that the lab can bring up. */
+/** Describes how the lab sets up and starts a cluster. */
 export interface ClusterRecipe {
   readonly name: string;
   readonly hosts: readonly HostWish[];
-  /** It comes up on another number of hosts as well. */
+  /** True if the cluster can also run with a different number of hosts. */
   readonly isScalable?: true;
-  /** What its hosts need that no Debian package has. */
+  /** Layers with software that the hosts need and Debian does not package. */
   readonly layers?: readonly LayerWish[];
-  /** A shell script that sets one host up; run as root in the host's files before its first boot. */
+  /**
+   * Returns a shell script that configures one host. The script runs as root in the host's file system before the first
+   * boot.
+   */
   prepare(host: PlacedHost, all: readonly PlacedHost[]): string;
-  /** Joins the booted servers and returns when the cluster is healthy by its own tools. */
+  /** Joins the booted servers into a cluster and resolves when the engine's own tools report it healthy. */
   bringUp(runOn: RunOn, all: readonly PlacedHost[]): Promise<void>;
 }
 
-/** Each cluster has ten addresses. */
+/** Each cluster has a block of ten IP addresses. */
 const mostHosts = 9;
 
-/** The same with so many hosts, from two to nine; as it is where it has one shape only. */
+/**
+ * Returns the recipe resized to `hostCount` hosts, limited to between two and nine. A recipe that is not scalable is
+ * returned unchanged.
+ */
 export function scaled(recipe: ClusterRecipe, hostCount: number | undefined): ClusterRecipe {
   const [first] = recipe.hosts;
   if (recipe.isScalable !== true || hostCount === undefined || first === undefined) return recipe;
@@ -52,13 +58,13 @@ export function scaled(recipe: ClusterRecipe, hostCount: number | undefined): Cl
   return { ...recipe, hosts };
 }
 
-/** Enables units whose names are those of files in /lib/systemd/system. */
+/** Returns shell commands that enable the named systemd units from /lib/systemd/system. */
 export function enable(...units: readonly string[]): string {
   const wants = "/etc/systemd/system/multi-user.target.wants/";
   return units.map((unit) => `ln -sf /lib/systemd/system/${unit} ${wants}`).join("\n");
 }
 
-/** Asks again and again until the answer holds the words, which every host must give within two minutes where nothing else is said. */
+/** Runs a script on a host repeatedly until its output matches `words`. The default timeout is two minutes. */
 export async function untilSays(
   runOn: RunOn,
   host: string,
@@ -76,7 +82,7 @@ export async function untilSays(
   );
 }
 
-/** The network of the lab that the host is in, as access rules write it. */
+/** Returns the host's lab network in CIDR notation, for use in access rules. */
 export function networkOf(host: PlacedHost): string {
   return host.address.replace(/\d+$/, "0/24");
 }

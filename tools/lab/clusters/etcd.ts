@@ -1,6 +1,6 @@
 import { enable, untilSays, type ClusterRecipe, type PlacedHost } from "./cluster-recipe";
 
-/** The settings of one etcd member as Debian's unit reads them. */
+/** Returns a script that writes one etcd member's settings to the file that Debian's systemd unit reads. */
 export function etcdSettings(host: PlacedHost, all: readonly PlacedHost[], token: string): string {
   const peers = all.map(({ name, address }) => `${name}=http://${address}:2380`).join(",");
   return `
@@ -20,7 +20,7 @@ ${enable("etcd.service")}
 `;
 }
 
-/** etcd 3.4: members e1 to e3, clients on 2379, peers on 2380. */
+/** etcd 3.4 on hosts e1 to e3, with client port 2379 and peer port 2380. */
 export const etcd: ClusterRecipe = {
   name: "etcd",
   isScalable: true,

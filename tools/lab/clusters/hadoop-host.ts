@@ -1,12 +1,15 @@
 import type { PlacedHost } from "./cluster-recipe";
 
-/** What the hosts of HDFS and of YARN have in common: where Hadoop lies, its configuration files, and units called as Bigtop's packages call them. */
+/**
+ * Setup shared by the HDFS and YARN hosts: the Hadoop installation path, configuration files, and systemd units named
+ * as in the Bigtop packages.
+ */
 export const version = "3.4.3";
 export const home = `/opt/hadoop-${version}`;
 
 export type Settings = Readonly<Record<string, string | number | boolean>>;
 
-/** The part of a host's script that sets up Hadoop for one account, with its configuration. */
+/** Returns the script fragment that sets up Hadoop and its configuration files for one account. */
 export function layOut(account: "hdfs" | "yarn", files: Readonly<Record<string, Settings>>): string {
   const written = Object.entries(files).map(
     ([name, settings]) => `cat > /etc/hadoop/conf/${name}.xml <<'END'\n${siteFile(settings)}\nEND`,
@@ -34,7 +37,7 @@ WantedBy=multi-user.target
 END`;
 }
 
-/** One service on every host, as a list in a configuration names them. */
+/** Returns `host:port` for every host, joined by the given separator, for use in a configuration file. */
 export function everywhere(all: readonly PlacedHost[], port: number, between: string): string {
   return all.map(({ name }) => `${name}:${port}`).join(between);
 }

@@ -4,14 +4,15 @@ import { hdfs, prepareHdfs } from "./hdfs";
 import { yarn } from "./yarn";
 
 /**
- * HDFS and YARN on the same hosts n1 to n3, with one ZooKeeper for both: the loss of a host is felt by three clusters.
- * Files have two replicas, so that one of the three DataNodes can be emptied, and there is one to be copied then.
+ * HDFS and YARN on the same hosts, n1 to n3, sharing one ZooKeeper ensemble, so that losing a host affects three
+ * clusters. The replication factor is two, so that one of the three DataNodes can be decommissioned and has blocks to
+ * re-replicate.
  */
 export const hadoop: ClusterRecipe = {
   ...hdfs,
   name: "hadoop",
   hosts: hdfs.hosts.map((host, at) => ({ ...host, name: `n${at + 1}`, lastNumber: 141 + at, memoryMb: 2048 })),
-  // The core-site.xml of HDFS takes the place of YARN's, and both accounts write their logs into one directory.
+  // The HDFS core-site.xml overwrites YARN's, and both accounts write their logs to the same directory.
   prepare: (host, all) =>
     `${yarn.prepare(host, all)}\n${prepareHdfs(host, all, { "dfs.replication": 2 })}\nchmod 1777 /var/log/hadoop`,
   bringUp: async (runOn, all) => {

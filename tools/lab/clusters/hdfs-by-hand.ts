@@ -2,8 +2,9 @@ import { untilSays, type ClusterRecipe } from "./cluster-recipe";
 import { home, layOut, version } from "./hadoop-host";
 
 /**
- * Hadoop's own scripts are in no Maven artifact. This one takes `--config DIR --daemon start NAME` as theirs do: it passes the class
- * path in the environment, skips hadoop-env.sh if that was already processed, and writes a PID file.
+ * A substitute for Hadoop's launcher scripts, which are not in any Maven artifact. Like the originals, it accepts
+ * `--config DIR --daemon start NAME`, passes the class path in the environment, skips hadoop-env.sh if that was already
+ * processed, and writes a PID file.
  */
 const daemonScript = String.raw`#!/bin/bash
 [ "$1" != --config ] || { export HADOOP_CONF_DIR=$2; shift 2; }

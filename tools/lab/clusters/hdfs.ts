@@ -4,8 +4,9 @@ import { everywhere, home, layOut, unit, version, type Settings } from "./hadoop
 import { zookeeper } from "./zookeeper";
 
 /**
- * HDFS 3.4: the active NameNode on h1, its standby on h2, each with its failover controller; a JournalNode, a DataNode with two volumes and a ZooKeeper server on each
- * of h1 to h3, h1 in a rack of its own. Units are called as Bigtop's packages call them.
+ * HDFS 3.4 with the active NameNode on h1 and the standby on h2, each with a failover controller. Each of h1 to h3 runs
+ * a JournalNode, a DataNode with two volumes and a ZooKeeper server. Host h1 is in a separate rack. The systemd units
+ * are named as in the Bigtop packages.
  */
 export const hdfs: ClusterRecipe = {
   name: "hdfs",
@@ -24,11 +25,12 @@ export const hdfs: ClusterRecipe = {
       void (await Promise.all(
         hosts.map(({ name }) => runOn(name, `systemctl enable --now hadoop-hdfs-${daemon} 2>&1`)),
       ));
-    // A NameNode ends where it finds no JournalNodes, and a failover controller where ZooKeeper has no place for its cluster.
+    // The order matters: a NameNode exits if it finds no JournalNodes, and a failover controller exits if its znode
+    // does not exist in ZooKeeper.
     await zookeeper.bringUp(runOn, all);
     await Promise.all([start(masters, "namenode"), start(all, "datanode")]);
     await runOn(first, "runuser -u hdfs -- hdfs zkfc -formatZK -nonInteractive 2>&1");
-    // The first that runs makes its NameNode the active one.
+    // The first failover controller to start makes its NameNode active.
     await start(masters.slice(0, 1), "zkfc");
     await untilWhole(masters, all.length);
     await start(masters.slice(1), "zkfc");
@@ -38,7 +40,7 @@ export const hdfs: ClusterRecipe = {
 
 const healthyWithinMs = 300_000;
 
-/** Healthy: one NameNode is active, the other its standby, and both hear from every DataNode. */
+/** Waits until one NameNode is active, the other is standby, and both report every DataNode as live. */
 async function untilWhole(masters: readonly PlacedHost[], dataNodes: number): Promise<void> {
   const wanted = `active with ${dataNodes} DataNodes, standby with ${dataNodes} DataNodes`;
   let told = "";
@@ -77,7 +79,10 @@ ln -sf /etc/systemd/system/hadoop-hdfs-journalnode.service /etc/systemd/system/m
 `;
 }
 
-/** A failover controller logs in to the other host to end its NameNode, with an SSH client of its own that knows no ed25519 host key. */
+/**
+ * Sets up sshfence: a failover controller logs in to the other host to kill its NameNode. Hadoop's SSH client does not
+ * support ed25519 host keys.
+ */
 const letInToFence = `
 ssh-keygen -q -t ecdsa -N "" -f /etc/ssh/ssh_host_ecdsa_key
 echo HostKey /etc/ssh/ssh_host_ecdsa_key > /etc/ssh/sshd_config.d/fencing.conf
@@ -86,14 +91,14 @@ install -m 600 ${home}/fencing /home/hdfs/.ssh/id_ecdsa
 install -m 644 ${home}/fencing.pub /home/hdfs/.ssh/id_ecdsa.pub
 install -m 600 ${home}/fencing.pub /home/hdfs/.ssh/authorized_keys`;
 
-/** Failures show within seconds by what is said here and below of times. */
+/** The timeouts here and in `hdfsSettings` are shortened so that failures are detected within seconds. */
 function coreSettings(all: readonly PlacedHost[]): Settings {
   return {
     "fs.defaultFS": "hdfs://lab",
     "ha.zookeeper.quorum": everywhere(all, 2181, ","),
     "net.topology.node.switch.mapping.impl": "org.apache.hadoop.net.TableMapping",
     "net.topology.table.file.name": "/etc/hadoop/conf/racks",
-    // Longer than a desktop waits, as Hadoop's own 45 s are.
+    // Longer than Evenkeel's own timeout, as Hadoop's default of 45 s also is.
     "ha.health-monitor.rpc-timeout.ms": 12_000,
     "ipc.client.connect.timeout": 3000,
   };
@@ -117,29 +122,32 @@ function hdfsSettings(all: readonly PlacedHost[]): Settings {
     "dfs.datanode.failed.volumes.tolerated": 1,
     "dfs.hosts.exclude": "/etc/hadoop/conf/dfs.exclude",
     "dfs.ha.automatic-failover.enabled": true,
-    // The second always succeeds, as Hadoop's guide advises with JournalNodes: a host without power lets nobody in.
+    // The second fencing method always succeeds, as the Hadoop guide recommends with JournalNodes, because sshfence
+    // cannot log in to a powered-off host.
     "dfs.ha.fencing.methods": "sshfence\nshell(/bin/true)",
     "dfs.ha.fencing.ssh.private-key-files": "/home/hdfs/.ssh/id_ecdsa",
     "dfs.blocksize": 1 << 20,
-    // Otherwise a volume with less than 1 GB free takes no block.
+    // By default, a volume with less than 1 GB free accepts no blocks.
     "dfs.datanode.round-robin-volume-choosing-policy.additional-available-space": 0,
     "dfs.ha.fencing.ssh.connect-timeout": 3000,
-    // A JournalNode that was away is written to from the next roll on, by Hadoop's own settings within two minutes.
+    // A JournalNode that was offline receives edits again only after the next log roll, which takes up to two minutes
+    // by default.
     "dfs.ha.log-roll.period": "10s",
     "dfs.ha.tail-edits.period": "5s",
-    // A DataNode is dead after 12 s (2 looks and 10 heartbeats), by Hadoop's own settings after 10.5 min.
+    // A DataNode is declared dead after 12 s (2 recheck intervals plus 10 heartbeats) instead of the default 10.5 min.
     "dfs.heartbeat.interval": 1,
     "dfs.namenode.heartbeat.recheck-interval": 1000,
     "dfs.namenode.stale.datanode.interval": 5000,
-    // Of so few blocks one would be rounded away.
+    // With so few blocks, a threshold below 1 would be rounded down by a whole block.
     "dfs.namenode.safemode.threshold-pct": 1,
     "dfs.namenode.safemode.extension": 1000,
     "dfs.namenode.decommission.interval": "1s",
     "dfs.datanode.disk.check.min.gap": "1s",
     "dfs.namenode.reconstruction.pending.timeout-sec": 5,
-    // The first replica stays on the writer's host, however busy that is.
+    // Always place the first replica on the writer's host, regardless of its load.
     "dfs.namenode.redundancy.considerLoad": false,
-    // Some dozen megabytes make the DataNodes uneven, and both balancers take long enough over them to be watched.
+    // With these settings, a few dozen megabytes unbalance the DataNodes, and both balancers run slowly enough to be
+    // observed.
     "dfs.datanode.du.reserved": 384 << 20,
     "dfs.balancer.getBlocks.min-block-size": 1,
     "dfs.balancer.max-size-to-move": 2 << 20,

@@ -8,20 +8,23 @@ interface KafkaHost {
   readonly name: string;
   readonly lastNumber: number;
   readonly id: number;
-  /** Its own number where none is named. */
+  /** The rack number. Defaults to the node ID. */
   readonly rack?: number;
   readonly roles: "broker" | "controller" | "broker,controller";
 }
 
 const clusterId = Buffer.from("evenkeel-kafka-1").toString("base64url");
 
-/** Kafka 4: brokers k1 to k3 in three racks, controllers q1 to q3 that can be added and removed. */
+/** Kafka 4 with brokers k1 to k3 in three racks, and controllers q1 to q3 in a dynamic quorum. */
 export const kafka = kafkaCluster("kafka", "4.4.0", [
   ...[1, 2, 3].map((id) => ({ name: `k${id}`, lastNumber: 100 + id, id, roles: "broker" as const })),
   ...[1, 2, 3].map((id) => ({ name: `q${id}`, lastNumber: 110 + id, id: 100 + id, roles: "controller" as const })),
 ]);
 
-/** Kafka 3.9: m1 to m3 in two racks are broker and controller in one process, and the quorum is written in every configuration. */
+/**
+ * Kafka 3.9 on hosts m1 to m3 in two racks. Each process is both broker and controller, and the quorum is configured
+ * statically.
+ */
 export const kafkaCombined = kafkaCluster(
   "kafka-combined",
   "3.9.2",
@@ -34,7 +37,7 @@ export const kafkaCombined = kafkaCluster(
   })),
 );
 
-/** Kafka 3.9 as it was run for years: brokers w1 to w3, and the ZooKeeper that comes with Kafka on w1. */
+/** Kafka 3.9 in ZooKeeper mode, with brokers w1 to w3 and Kafka's bundled ZooKeeper on w1. */
 export const kafkaZooKeeper = kafkaCluster(
   "kafka-zookeeper",
   "3.9.2",
@@ -134,10 +137,10 @@ END
 ln -sf /etc/systemd/system/kafka-zookeeper.service /etc/systemd/system/multi-user.target.wants/`;
 }
 
-/** Of the user `reader`, who logs in at port 9094. */
+/** The password of the SASL user `reader`, which connects on port 9094. */
 export const kafkaPassword = "tell-me-k";
 
-/** This controller has a second listener, which wants the user `reader` and speaks TLS. */
+/** Returns true for the controller that has a second listener, which requires TLS and a login as the user `reader`. */
 const isGuarded = ({ name }: KafkaHost): boolean => name === "q1";
 
 const certificate = "/etc/kafka-operators.pem";
@@ -149,9 +152,10 @@ const makeCertificate = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve
 cat /tmp/key /tmp/crt > ${certificate}
 chown kafka: ${certificate}`;
 
-/** What makes failures show within seconds, and a broker small. */
+/** Returns broker settings that detect failures within seconds and keep resource usage low. */
 function brokerSettings({ id, rack = id }: KafkaHost): string {
-  // k1 takes one kind of login, the others another; both know the user `reader`, the first once its password was set.
+  // Broker k1 uses SCRAM and the others use PLAIN. All accept the user `reader`, but k1 only after the SCRAM password
+  // has been set.
   const clients = id === 1 ? "scram-sha-512" : "plain";
   const module =
     id === 1 ? "scram.ScramLoginModule required" : `plain.PlainLoginModule required user_reader="${kafkaPassword}"`;
@@ -177,7 +181,7 @@ log.index.size.max.bytes=1048576`;
 const directoryId = (host: KafkaHost, place: string): string =>
   Buffer.from(`${host.name}-${place}`.padEnd(16, "-").slice(0, 16)).toString("base64url");
 
-/** What Kafka's storage tool would write, without starting a JVM for it. */
+/** Returns a script that writes the same meta.properties files as Kafka's storage tool, without starting a JVM. */
 function formatByHand(host: KafkaHost, places: readonly string[]): string {
   return places
     .map(
@@ -192,7 +196,10 @@ END`,
     .join("\n");
 }
 
-/** The first snapshot of a quorum that can change names its members; only the tool can write it. */
+/**
+ * Formats a controller with the storage tool, because only that tool can write the initial snapshot that lists the
+ * voters of a dynamic quorum.
+ */
 function formatQuorum(controllers: readonly KafkaHost[]): string {
   const voters = controllers.map((one) => `${one.id}@${one.name}:9093:${directoryId(one, "metadata")}`).join(",");
   return `/opt/kafka/bin/kafka-storage.sh format -c /opt/kafka/config/server.properties -t ${clusterId} --initial-controllers ${voters}`;
@@ -200,13 +207,16 @@ function formatQuorum(controllers: readonly KafkaHost[]): string {
 
 const healthyWithinMs = 180_000;
 
-/** Healthy: a quorum leads with all its voters, every broker is in service, and the first topics are in sync on all of them. */
+/**
+ * Waits until the quorum has all its voters, every broker is registered, and the initial topics are in sync on all
+ * brokers.
+ */
 async function untilWhole(brokers: readonly PlacedHost[], voters: number): Promise<void> {
   let missing = "";
   let turn = 0;
   for (const end = Date.now() + healthyWithinMs; Date.now() < end; await pause(100)) {
     try {
-      // With ZooKeeper only the broker that is the controller makes topics.
+      // Try each broker in turn, because in ZooKeeper mode only the controller broker can create topics.
       missing = await missingOf(brokers[(turn += 1) % brokers.length] as PlacedHost, brokers.length, voters);
       if (missing === "") return;
     } catch (error) {
@@ -219,7 +229,10 @@ async function untilWhole(brokers: readonly PlacedHost[], voters: number): Promi
 const listOf = (fields: Fields | undefined, name: string): readonly Fields[] =>
   (fields?.[name] ?? []) as readonly Fields[];
 
-/** What a broker still lacks of its cluster, in words; empty when nothing is missing. */
+/**
+ * Describes why the cluster is not yet healthy according to this broker, or returns an empty string if it is healthy.
+ * Creates the initial topics if there are none.
+ */
 async function missingOf(host: PlacedHost, brokers: number, voters: number): Promise<string> {
   const kafka = await speakTo(host);
   try {

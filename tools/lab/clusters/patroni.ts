@@ -1,7 +1,7 @@
 import { enable, networkOf, untilSays, type ClusterRecipe, type PlacedHost } from "./cluster-recipe";
 import { etcdSettings } from "./etcd";
 
-/** Patroni 3.0 keeping PostgreSQL 15 on t1 to t3, with an etcd member beside each. */
+/** Patroni 3.0 managing PostgreSQL 15 on hosts t1 to t3, with an etcd member on each host. */
 export const patroni: ClusterRecipe = {
   name: "patroni",
   isScalable: true,
@@ -40,7 +40,9 @@ ${enable("patroni.service")}
   },
 };
 
-/** The same with Patroni 4 in strict synchronous mode: a leader that was replaced can acknowledge nothing. */
+/**
+ * The Patroni cluster with Patroni 4 in strict synchronous mode, in which a replaced leader cannot acknowledge commits.
+ */
 export const patroni4: ClusterRecipe = {
   ...patroni,
   name: "patroni-4",
@@ -56,7 +58,10 @@ sed -i 's/^  dcs:$/&\\n    synchronous_mode: true\\n    synchronous_mode_strict:
   },
 };
 
-/** Without just-in-time compilation, whose library the hosts lack: pg_rewind's query of the other server would fail for it. */
+/**
+ * Returns the Patroni configuration for one host. JIT is disabled because the hosts lack LLVM, which would make
+ * pg_rewind's query on the source server fail.
+ */
 function patroniSettings(host: PlacedHost, all: readonly PlacedHost[]): string {
   const network = networkOf(host);
   return `scope: lab

@@ -4,8 +4,9 @@ const dataDirectory = "/var/lib/postgresql/15/main";
 const asPostgres = "cd / && runuser -u postgres --";
 
 /**
- * PostgreSQL 15 as Debian runs it: primary p1, standbys p2 and p3 by streaming replication, each with a slot of its own.
- * p3 writes its log as PostgreSQL's own packages have it, to a file a day. Little WAL is kept, so that two copies of the data fit on a host's small disk; jit is off because the hosts have no LLVM.
+ * PostgreSQL 15 in Debian's layout: primary p1 and streaming standbys p2 and p3, each with its own replication slot. p3
+ * uses the logging collector with one file per day, as the PostgreSQL project's packages do. WAL retention is low so
+ * that two copies of the data fit on a host's small disk. JIT is off because the hosts have no LLVM.
  */
 export const postgresql: ClusterRecipe = {
   name: "postgresql",
@@ -51,7 +52,8 @@ ${host.name === all[0]?.name ? enable("postgresql.service") : `rm -rf ${dataDire
       primary.name,
       `${asPostgres} psql -qX -v ON_ERROR_STOP=1 -c "create role replicator login replication password 'replicator'"`,
     );
-    // Each copy begins a new WAL file: slots that waited for many would be lost.
+    // Add standbys two at a time. Each base backup switches to a new WAL file, so a slot that waited through many
+    // backups would be invalidated.
     for (let at = 0; at < standbys.length; at += 2) await addStandbys(runOn, primary, standbys.slice(at, at + 2));
     const ask = `${asPostgres} psql -qAtX -c "select count(*) from pg_stat_replication where state = 'streaming'"`;
     await untilSays(runOn, primary.name, ask, String(standbys.length));

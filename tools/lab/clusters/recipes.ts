@@ -18,7 +18,7 @@ import { sentinelTls } from "./sentinel-tls";
 import { yarn } from "./yarn";
 import { zookeeper } from "./zookeeper";
 
-/** The clusters that the lab can bring up. */
+/** All cluster recipes that the lab can start. */
 export const clusterRecipes: readonly ClusterRecipe[] = [
   redisCluster,
   redisReplication,
@@ -45,7 +45,7 @@ export const clusterRecipes: readonly ClusterRecipe[] = [
   monitoring,
 ];
 
-/** The recipe of that name, or an error that lists the names there are. */
+/** Returns the recipe with this name, or throws an error that lists the valid names. */
 export function recipeOf(name: string): ClusterRecipe {
   const recipe = clusterRecipes.find((one) => one.name === name);
   if (recipe !== undefined) return recipe;

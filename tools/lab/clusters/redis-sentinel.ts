@@ -1,6 +1,9 @@
 import { enable, untilSays, type ClusterRecipe, type PlacedHost } from "./cluster-recipe";
 
-/** Redis as a replica of the first host, or as the master there. */
+/**
+ * Returns a script that configures Redis on `host` as a replica of `master`, or as the master if both are the same
+ * host.
+ */
 export function redisReplication(host: PlacedHost, master: PlacedHost): string {
   return `
 cat >> /etc/redis/redis.conf <<END
@@ -13,7 +16,7 @@ END
 `;
 }
 
-/** A sentinel that watches the master under the name mymaster; two sentinels must agree that it is down. */
+/** Returns a script that configures a sentinel to monitor the master as mymaster, with a quorum of two. */
 export function sentinel(host: PlacedHost, master: PlacedHost): string {
   return `
 cat > /etc/redis/sentinel.conf <<END
@@ -33,11 +36,14 @@ END
 `;
 }
 
-/** Waits until a sentinel has found all replicas and all other sentinels; it asks the master only every ten seconds. */
+/**
+ * Returns a pattern that matches `INFO sentinel` once a sentinel has discovered all replicas and all other sentinels.
+ * Discovery is slow because a sentinel queries the master only every ten seconds.
+ */
 export const fullView = (hostCount: number): RegExp =>
   new RegExp(`status=ok,address=[^]*slaves=${hostCount - 1},sentinels=${hostCount}`);
 
-/** Redis with Sentinel: master s1, replicas s2 and s3, a sentinel beside each. */
+/** Redis with Sentinel: master s1 and replicas s2 and s3, with a sentinel on each host. */
 export const redisSentinel: ClusterRecipe = {
   name: "redis-sentinel",
   isScalable: true,

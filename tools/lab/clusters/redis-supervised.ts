@@ -1,7 +1,9 @@
 import { untilSays, type ClusterRecipe } from "./cluster-recipe";
 import { redisReplication } from "./redis-sentinel";
 
-/** Supervisor and runit each as a systemd service, as Debian would start them; both run Redis as its own account. */
+/**
+ * Scripts that run Supervisor or runit as a systemd service, as Debian does. Both run Redis under the redis account.
+ */
 const supervisor = `
 cat > /etc/supervisor/conf.d/redis.conf <<END
 [program:redis]
@@ -29,7 +31,7 @@ KillMode=mixed
 END
 ln -sf /etc/systemd/system/runit.service /etc/systemd/system/multi-user.target.wants/
 `;
-/** Started by hand once and watched by nobody, as an old init script would. */
+/** A script that starts Redis once without a service manager, as an old init script would. */
 const plain = `
 cat > /usr/local/sbin/redis-by-hand <<END
 #!/bin/sh
@@ -39,7 +41,10 @@ chmod 755 /usr/local/sbin/redis-by-hand
 `;
 const keptBy: Readonly<Record<string, string>> = { x1: supervisor, x2: runit, x3: plain };
 
-/** Redis replication kept alive by supervisor (master x1), runit (x2) and nobody (x3): for what restarts a member. */
+/**
+ * Redis replication run by Supervisor (master x1), by runit (x2) and without a service manager (x3). Used to test how
+ * members are restarted.
+ */
 export const redisSupervised: ClusterRecipe = {
   name: "redis-supervised",
   hosts: [1, 2, 3].map((number) => ({

@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { makeAuthority } from "../certificates";
 import { enable, untilSays, type ClusterRecipe, type PlacedHost } from "./cluster-recipe";
 
-/** The one user that is let in; the default one is off. */
+/** The only Redis user that can log in. The default user is disabled. */
 export const redisTlsLogin = { user: "console", password: "a password of the lab" } as const;
 
 const files = "/etc/redis/tls";
-/** `redis-cli` as that user, with the host's own certificate. */
+/** A `redis-cli` command line that logs in as that user with the host's TLS certificate. */
 export const asConsole = `REDISCLI_AUTH='${redisTlsLogin.password}' redis-cli --tls --cacert ${files}/ca.crt --cert ${files}/r.crt --key ${files}/r.key --user ${redisTlsLogin.user}`;
 
-/** Redis Cluster of three masters as a careful administrator sets it up: TLS everywhere, certificates of both sides, users with passwords. */
+/** A hardened Redis Cluster of three masters, with mutual TLS on all connections and password-protected users. */
 export const redisTls: ClusterRecipe = {
   name: "redis-tls",
   hosts: [1, 2, 3].map((number) => ({
@@ -39,7 +39,7 @@ ${enable("redis-server.service")}
   },
 };
 
-/** What a server's file says to take TLS alone, with certificates of both sides, and one user. */
+/** Returns Redis settings that accept only mutual TLS connections and a single user. */
 export function onlyOverTls(port: number): string {
   return `bind 0.0.0.0
 protected-mode no
@@ -53,10 +53,10 @@ user default off
 user ${redisTlsLogin.user} on ">${redisTlsLogin.password}" ~* &* +@all`;
 }
 
-/** Made once for all hosts of a cluster, which know each other by one authority. */
+/** Caches the certificate script per cluster, because all hosts of a cluster must share one certificate authority. */
 const made = new Map<string, string>();
 
-/** A script that lays down the certificates of a cluster's hosts. */
+/** Returns a script that installs the cluster's TLS certificates on a host. */
 export function certificatesFor(all: readonly PlacedHost[]): string {
   const cluster = all.map(({ name }) => name).join("-");
   const known = made.get(cluster);

@@ -4,7 +4,7 @@ import { asConsole, certificatesFor, onlyOverTls, redisTlsLogin } from "./redis-
 
 const { user, password } = redisTlsLogin;
 
-/** Redis with Sentinel where servers and sentinels take TLS alone, and one user with a password. */
+/** Redis with Sentinel, in which servers and sentinels accept only TLS and a single password-protected user. */
 export const sentinelTls: ClusterRecipe = {
   name: "sentinel-tls",
   hosts: [1, 2, 3].map((number) => ({

@@ -3,8 +3,8 @@ import { everywhere, layOut, unit, version, type Settings } from "./hadoop-host"
 import { zookeeper } from "./zookeeper";
 
 /**
- * YARN 3.4: a ResourceManager on each of y1 and y2, one of them active; a NodeManager and a ZooKeeper server on each of y1 to y3. Its
- * applications need no file system but that of their hosts. `hadoop` has HDFS on the same hosts.
+ * YARN 3.4 with ResourceManagers on y1 and y2, one of them active. Each of y1 to y3 runs a NodeManager and a ZooKeeper
+ * server. Applications use the local file system; the `hadoop` recipe adds HDFS on the same hosts.
  */
 export const yarn: ClusterRecipe = {
   name: "yarn",
@@ -22,7 +22,7 @@ export const yarn: ClusterRecipe = {
       void (await Promise.all(
         hosts.map(({ name }) => runOn(name, `systemctl enable --now hadoop-yarn-${daemon} 2>&1`)),
       ));
-    // A ResourceManager ends where it finds no ZooKeeper.
+    // Start ZooKeeper first, because a ResourceManager exits if it cannot reach ZooKeeper.
     await zookeeper.bringUp(runOn, all);
     await Promise.all([start(masters, "resourcemanager"), start(all, "nodemanager")]);
     const ask = masters.map(({ name }) => `curl -s -m 3 http://${name}:8088/ws/v1/cluster`);
@@ -33,7 +33,7 @@ export const yarn: ClusterRecipe = {
   },
 };
 
-/** Eight Java machines start on what may be two busy processors. */
+/** The timeout is long because eight JVMs may have to start on two busy CPUs. */
 const healthyWithinMs = 300_000;
 
 function prepare(host: PlacedHost, all: readonly PlacedHost[]): string {
@@ -49,7 +49,7 @@ chown -R yarn: /data/1/yarn /var/log/hadoop
 
 const coreSettings: Settings = { "fs.defaultFS": "file:///" };
 
-/** Failures show within seconds by what is said here of times. */
+/** Returns the yarn-site settings, with timeouts shortened so that failures are detected within seconds. */
 function yarnSettings(all: readonly PlacedHost[]): Settings {
   const [first = "", second = ""] = all.map(({ name }) => name);
   return {
@@ -62,10 +62,10 @@ function yarnSettings(all: readonly PlacedHost[]): Settings {
     "yarn.resourcemanager.store.class": "org.apache.hadoop.yarn.server.resourcemanager.recovery.ZKRMStateStore",
     "hadoop.zk.address": everywhere(all, 2181, ","),
     "yarn.resourcemanager.nodes.exclude-path": "/etc/hadoop/conf/yarn.exclude",
-    // A NodeManager is lost after 10 s without a heartbeat, by Hadoop's own settings after ten minutes.
+    // A NodeManager is declared lost after 10 s without a heartbeat, instead of the default ten minutes.
     "yarn.nm.liveness-monitor.expiry-interval-ms": 10_000,
     "yarn.resourcemanager.connect.retry-interval.ms": 500,
-    // With a port that changes it would come back from a restart as another one.
+    // Use a fixed port. With an ephemeral port, a restarted NodeManager would register as a different node.
     "yarn.nodemanager.address": "${yarn.nodemanager.hostname}:8041",
     "yarn.nodemanager.resource.memory-mb": 512,
     "yarn.nodemanager.resource.cpu-vcores": 4,
@@ -83,7 +83,7 @@ const queues: Settings = {
   "yarn.scheduler.capacity.root.default.capacity": 50,
   "yarn.scheduler.capacity.root.reports.capacity": 50,
   "yarn.scheduler.capacity.root.default.maximum-capacity": 100,
-  // One user may have more than the queue's share where others leave room.
+  // Lets a single user exceed the queue's capacity if the cluster has free resources.
   "yarn.scheduler.capacity.root.default.user-limit-factor": 2,
   "yarn.scheduler.capacity.root.reports.maximum-capacity": 100,
 };

@@ -1,11 +1,14 @@
 import { untilSays, type ClusterRecipe } from "./cluster-recipe";
 
-/** Debian's jar leaves the servlet interface out of its own class path; without it the admin server stays silent. */
+/** Debian's ZooKeeper jar omits the servlet API from its class path. Without it the admin server does not respond. */
 const classPath = ["zookeeper", "slf4j-log4j12", "log4j-1.2", "servlet-api"]
   .map((jar) => `/usr/share/java/${jar}.jar`)
   .join(":");
 
-/** ZooKeeper 3.8: members z1 to z3, clients on 2181, admin server on 8080; Debian ships no unit, so it has one here. */
+/**
+ * ZooKeeper 3.8 on hosts z1 to z3, with client port 2181 and the admin server on 8080. The recipe adds a systemd unit
+ * because Debian ships none.
+ */
 export const zookeeper: ClusterRecipe = {
   name: "zookeeper",
   isScalable: true,

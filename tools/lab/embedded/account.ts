@@ -3,34 +3,41 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 
-/** The account that owns a node's servers and files, and that its SSH server logs in. */
+/** The OS account that owns a node's servers and files and is used for SSH logins. */
 export interface Account {
   readonly name: string;
   readonly uid: number;
   readonly gid: number;
   readonly shell: string;
-  /** Account files to put over the machine's own inside a node; null where the account exists on the machine. */
+  /**
+   * The passwd and group files to mount over the machine's own inside a node, or null if the account already exists on
+   * the machine.
+   */
   readonly overlay: { readonly passwd: string; readonly group: string } | null;
 }
 
-/** Whether nodes can have process tables, host names and account files of their own. */
+/** How nodes are isolated. With namespaces, each node has its own process table, host name and account files. */
 export type Seclusion = "namespaces" | "user-namespaces" | "none";
 
 const ordinaryUidFrom = 1000;
 const nobodyUid = 65_534;
 const unusableShells = ["/usr/sbin/nologin", "/sbin/nologin", "/bin/false", "/usr/bin/false", "/bin/sync"];
 
-/** Tries what this machine allows: as root plain namespaces, else inside a user namespace, else none. */
+/** Detects which isolation this machine allows: plain namespaces for root, user namespaces for other users, or none. */
 export function findSeclusion(): Seclusion {
   if (process.platform !== "linux") return "none";
   if (process.getuid?.() === 0) return works(secludingArguments("namespaces")) ? "namespaces" : "none";
   return works(secludingArguments("user-namespaces")) ? "user-namespaces" : "none";
 }
 
-/** The arguments of `unshare` that give a node namespaces of its own; all but the network, which the desktop must reach. */
+/**
+ * Returns the `unshare` arguments that give a node its own namespaces. The network is shared, because Evenkeel must be
+ * able to reach the node.
+ */
 export function secludingArguments(seclusion: Exclude<Seclusion, "none">): readonly string[] {
   const own = ["--mount", "--uts", "--ipc", "--pid", "--fork", "--kill-child", "--mount-proc"];
-  // Mounting and naming need the capabilities of the new user namespace past exec, hence --keep-caps.
+  // --keep-caps is needed because mounting and setting the host name require the user namespace's capabilities after
+  // exec.
   return seclusion === "namespaces" ? own : ["--user", "--map-current-user", "--keep-caps", ...own];
 }
 
@@ -39,14 +46,15 @@ function works(unshareArguments: readonly string[]): boolean {
     execFileSync("unshare", [...unshareArguments, "hostname", "keel-trial"], { stdio: "ignore" });
     return true;
   } catch {
-    // Absent, forbidden by the machine, or forbidden inside a container: all mean that it does not work here.
+    // The unshare program is missing, or the machine or container forbids it.
     return false;
   }
 }
 
 /**
- * PostgreSQL refuses root and an SSH server that is not root logs in its own account alone, so all of a node is one
- * ordinary account: one's own; as root an account `keel` that exists inside the nodes only, else one that is there.
+ * Chooses the unprivileged account that runs everything on a node, because PostgreSQL refuses to run as root and a
+ * non-root sshd can log in only its own account. This is normally the current user. For root, it is an account `keel`
+ * that exists only inside the nodes, or an existing unprivileged account if namespaces are unavailable.
  */
 export function chooseAccount(seclusion: Seclusion, directory: string): Account {
   const uid = process.getuid?.() ?? -1;

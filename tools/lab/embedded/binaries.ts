@@ -9,21 +9,27 @@ export type BinariesChoice = (typeof binariesChoices)[number];
 
 export interface Binaries {
   readonly directory: string;
-  /** Major version. */
+  /** The PostgreSQL major version. */
   readonly major: number;
   readonly hasRewind: boolean;
 }
 
-/** The cluster's configuration uses wal_keep_size and max_slot_wal_keep_size, which came with PostgreSQL 13. */
+/** The minimum version is 13 because the cluster's configuration uses wal_keep_size and max_slot_wal_keep_size. */
 export const oldestMajor = 13;
 
 const cache = resolve(import.meta.dirname, "../../../.cache");
 export const debianDirectory = join(cache, "postgresql-debian");
 export const condaDirectory = join(cache, "postgresql-conda");
-/** Written when micromamba has finished. It holds the directory's path, which conda builds have compiled in. */
+/**
+ * A marker file written after micromamba finishes. It contains the installation path, because conda builds hard-code
+ * that path.
+ */
 export const condaStamp = join(condaDirectory, "installed-in");
 
-/** The newest usable PostgreSQL from this source, or from the first source that has one. Null if there is none. */
+/**
+ * Returns the newest usable PostgreSQL from the given source, or from the first source that has one. Returns null if
+ * there is none.
+ */
 export function findBinaries(choice?: BinariesChoice): Binaries | null {
   for (const source of choice === undefined ? binariesChoices : [choice]) {
     const found = chooseNewest(listCandidates(source));
@@ -64,7 +70,7 @@ function listBinDirectories(parent: string, prefix = ""): readonly string[] {
 
 // postgres (PostgreSQL) 18.4
 // postgres (PostgreSQL) 15.18 (Debian 15.18-0+deb12u1)
-/** Null for a directory with only client programs, or with a server that is too old or does not start. */
+/** Returns null if the directory has only client programs, or a server that is too old or does not start. */
 function inspect(directory: string): Binaries | null {
   if (!["postgres", "initdb", "pg_ctl"].every((program) => existsSync(join(directory, program)))) return null;
   const { status, stdout } = spawnSync(join(directory, "postgres"), ["--version"], { encoding: "utf8" });

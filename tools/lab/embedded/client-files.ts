@@ -3,13 +3,13 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { EmbeddedNode } from "./node-layout";
 
-/** The key of the person at the desktop, in a directory of the client's own. */
+/** The client's SSH key pair, stored in a separate client directory. */
 export interface ClientKey {
   readonly path: string;
   readonly publicLine: string;
 }
 
-/** Makes the key pair that may log in to the nodes. */
+/** Generates the SSH key pair that is authorized to log in to the nodes. */
 export function makeClientKey(directory: string): ClientKey {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const path = join(directory, "id_ed25519");
@@ -17,7 +17,7 @@ export function makeClientKey(directory: string): ClientKey {
   return { path, publicLine: readFileSync(`${path}.pub`, "utf8").trim() };
 }
 
-/** Writes the ssh_config by which the nodes are reached, complete, so that the person's own never mixes in. */
+/** Writes a self-contained ssh_config for the nodes, so that the user's own SSH configuration has no effect. */
 export function writeSshConfig(
   path: string,
   nodes: readonly EmbeddedNode[],
@@ -43,7 +43,7 @@ export function writeSshConfig(
   writeFileSync(path, hosts.join("\n"));
 }
 
-/** Writes the host keys as already known, or none, so that the client has to ask. */
+/** Writes the given host keys to a known_hosts file. With an empty list, the client has to prompt for each key. */
 export function writeKnownHosts(
   path: string,
   keys: readonly { readonly node: EmbeddedNode; readonly hostKeys: readonly string[] }[],

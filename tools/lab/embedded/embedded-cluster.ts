@@ -28,25 +28,27 @@ import {
 export type { EmbeddedNode } from "./node-layout";
 
 export interface EmbeddedOptions {
-  /** An empty or missing directory with a short path; everything goes there, and it is removed at the end. */
+  /**
+   * An empty or missing directory with a short path. It holds all cluster files and is removed when the cluster stops.
+   */
   readonly directory?: string;
   readonly binaries?: BinariesChoice;
-  /** `none`: known_hosts is empty, so that a client has to ask about the keys. Standard: they are known. */
+  /** With `none`, known_hosts is empty and the client has to prompt for host keys. The default is `all`. */
   readonly knownHosts?: "all" | "none";
-  /** Three names; the first is the primary. */
+  /** The three node names. The first node is the primary. */
   readonly names?: readonly [string, string, string];
-  /** Standard: the best this machine allows. */
+  /** Defaults to the strongest isolation that this machine allows. */
   readonly seclusion?: Seclusion;
-  /** Standard: the system's OpenSSH sshd where there is one. */
+  /** Defaults to the system's OpenSSH sshd, if installed. */
   readonly sshServers?: SshServers;
-  /** Hears, in one line, of what stands in for the real thing; default: standard error. */
+  /** Receives a one-line notice if a substitute SSH server is used. Defaults to standard error. */
   readonly say?: (line: string) => void;
 }
 
-/** Who takes the nodes' logins: OpenSSH's own server, or one inside this process where the machine has none. */
+/** Which SSH server the nodes use: OpenSSH, or an in-process server if OpenSSH is not installed. */
 export type SshServers = "openssh" | "in-process";
 
-/** A real PostgreSQL cluster of three nodes, each behind an SSH server of its own. */
+/** A real three-node PostgreSQL cluster with a separate SSH server for each node. */
 export interface EmbeddedCluster {
   readonly nodes: readonly [EmbeddedNode, EmbeddedNode, EmbeddedNode];
   readonly directory: string;
@@ -54,31 +56,34 @@ export interface EmbeddedCluster {
   readonly knownHostsPath: string;
   readonly identityFile: string;
   readonly sshServers: SshServers;
-  /** `none`: each node sees the processes of all three. */
+  /** With `none`, each node sees the processes of all three nodes. */
   readonly seclusion: Seclusion;
   /** PostgreSQL's major version. */
   readonly major: number;
   /** Whether the nodes have pg_rewind and pg_basebackup. */
   readonly hasRewind: boolean;
   readonly startedInMs: number;
-  /** The file each node finds its replication password in, for `passfile=` in primary_conninfo. */
+  /** The path of the file with the replication password, for `passfile=` in primary_conninfo. */
   readonly replicationPasswordFile: string;
-  /** The node that is the primary now, by what the servers say; hung ones are not asked. Null when none or several say so. */
+  /**
+   * Queries the running servers, except suspended ones, and returns the current primary. Returns null if there is no
+   * primary or more than one.
+   */
   primary(): Promise<EmbeddedNode | null>;
-  /** kill -9 of the primary's postmaster and its children. Gives the node it was. */
+  /** Sends SIGKILL to the primary's postmaster and its children, and returns that node. */
   killPrimary(): Promise<EmbeddedNode>;
-  /** kill -9 of one node's postmaster and its children; throws when it does not run. */
+  /** Sends SIGKILL to a node's postmaster and its children. Throws if the server is not running. */
   kill(node: string): void;
-  /** SIGSTOP to one node's server: connections are taken and never answered. */
+  /** Sends SIGSTOP to a node's server, so that connections are accepted but get no response. */
   hang(node: string): void;
   resume(node: string): void;
-  /** Whether a postmaster runs on the node. */
+  /** Returns whether a postmaster is running on the node. */
   isRunning(node: string): boolean;
-  /** Starts the node's server as it is. */
+  /** Starts the node's server without changing its configuration. */
   start(node: string): Promise<void>;
-  /** A statement as superuser over TCP, for a test's own use. */
+  /** Runs a SQL statement as superuser over TCP, for use by tests. */
   psql(node: string, statement: string): Promise<readonly Readonly<Record<string, unknown>>[]>;
-  /** Ends all processes and removes all files. */
+  /** Stops all processes and removes all files. */
   stop(): Promise<void>;
 }
 
@@ -92,12 +97,15 @@ interface Parts {
   readonly superuserPassword: string;
 }
 
-/** Whether the embedded cluster can be had on this machine: null, or a sentence saying what is missing. */
+/** Returns null if the embedded cluster can run on this machine, or else a message that describes what is missing. */
 export function whatIsMissing(): string | null {
   return findBinaries() === null ? describeMissingPostgres() : null;
 }
 
-/** Starts three PostgreSQL servers with streaming replication and an SSH server for each; resolves when all stream. */
+/**
+ * Starts three PostgreSQL servers with streaming replication, each with an SSH server. Resolves when both standbys are
+ * streaming.
+ */
 export async function startEmbeddedCluster(options: EmbeddedOptions = {}): Promise<EmbeddedCluster> {
   const startedAt = performance.now();
   const binaries = findBinaries(options.binaries);
@@ -152,7 +160,7 @@ function prepareDirectory(given: string | undefined): string {
       throw new Error(`${given} is not empty; the embedded cluster removes it at its end`);
   }
   const directory = realpathSync(given ?? mkdtempSync(join(tmpdir(), "keel-")));
-  // The nodes' account may be another than the starter's and has to get through.
+  // The nodes' account may differ from the current user and must be able to traverse this directory.
   chmodSync(directory, 0o711);
   return directory;
 }
@@ -215,7 +223,7 @@ async function startSshServers(
         prefix: room.prefix,
         environment: room.environment,
       });
-      // The supervisor ends it with the node, together with its sessions.
+      // No cleanup is registered, because the supervisor kills this sshd and its sessions along with the node.
       return { node, hostKeys: sshd.hostKeys };
     }),
   );
@@ -252,7 +260,7 @@ async function withClient<T>(parts: Parts, node: EmbeddedNode, use: (client: pg.
     database: "postgres",
     connectionTimeoutMillis: 10_000,
   });
-  // A server that is killed meanwhile ends the connection; the query in hand rejects, and nothing else need hear of it.
+  // If the server is killed, the pending query rejects, so the client's error event can be ignored.
   client.on("error", () => undefined);
   await client.connect();
   try {

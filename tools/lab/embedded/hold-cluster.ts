@@ -2,8 +2,8 @@ import { binariesChoices } from "./binaries";
 import { startEmbeddedCluster } from "./embedded-cluster";
 
 /**
- * Starts an embedded cluster for the shell and holds it until Ctrl-C:
- * `npx tsx tools/lab/embedded/hold-cluster.ts [directory] [installed|debian|conda]`.
+ * Starts an embedded cluster from the command line and keeps it running until Ctrl-C: `npx tsx
+ * test/lab/embedded/hold-cluster.ts [directory] [installed|debian|conda]`.
  */
 async function hold(): Promise<void> {
   const [directory, source] = process.argv.slice(2);

@@ -8,18 +8,22 @@ import type { Room } from "./room";
 export interface InProcessSshServer {
   /** Public host key line, `<type> <base64>`, without comment. */
   readonly hostKey: string;
-  /** Ends the server, its connections and what they started. */
+  /** Stops the server, closes its connections and kills the processes they started. */
   stop(): Promise<void>;
 }
 
-/** Runs in the node's room: a socket that asks who its peer is has to see the node's account. */
+/**
+ * A Node.js script that relays stdin and stdout to a Unix socket. It runs in the node's sandbox so that peer
+ * authentication sees the node's account.
+ */
 const socketCarrier =
   'const s=require("net").connect(process.argv[1]);s.once("connect",()=>process.stderr.write("+"));' +
   's.on("error",()=>process.exit(1));process.stdin.pipe(s).pipe(process.stdout)';
 
 /**
- * An SSH server inside this very process, made of ssh2. It stands in where a machine has no OpenSSH sshd, for one account and one key:
- * commands with and without input, and forwarding to TCP ports and Unix sockets; no password, no terminal, no subsystem.
+ * Starts an ssh2-based SSH server in this process, as a substitute on machines without OpenSSH's sshd. It accepts one
+ * account and one key, and supports commands (with or without input) and forwarding to TCP ports and Unix sockets.
+ * Passwords, terminals and subsystems are not supported.
  */
 export async function startInProcessSshServer(options: {
   readonly address: string;
@@ -43,7 +47,7 @@ export async function startInProcessSshServer(options: {
     });
     children.add(child);
     child.once("close", () => children.delete(child));
-    // Its input may be closed before the client has said everything; how it ended is told by its exit.
+    // The child may close stdin before the client finishes writing. Its exit status reports the outcome.
     child.stdin.on("error", () => undefined);
     return child;
   }
@@ -82,7 +86,7 @@ export async function startInProcessSshServer(options: {
   function serve(connection: Connection): void {
     connections.add(connection);
     connection.once("close", () => connections.delete(connection));
-    // A client that goes away in the middle is no trouble of the server's.
+    // Ignore errors caused by a client that disconnects abruptly.
     connection.on("error", () => undefined);
     connection.on("authentication", authenticate);
     connection.on("session", (accept) => {

@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { installPackages, isDebian, unpackPackages } from "../../setup/debian.mjs";
 import { condaDirectory, condaStamp, debianDirectory, findBinaries, oldestMajor } from "./binaries";
 
-/** Gets PostgreSQL if this machine has none: Debian's, else conda-forge's. Returns whether there is one now. */
+/**
+ * Installs PostgreSQL from Debian or conda-forge if this machine has none. Returns whether PostgreSQL is available
+ * afterwards.
+ */
 export function providePostgres(): boolean {
   const isRoot = process.getuid?.() === 0;
   const installers = [
@@ -16,7 +19,7 @@ export function providePostgres(): boolean {
     try {
       install();
     } catch (error) {
-      // The next source may work, and if none does the caller prints how to install it.
+      // Continue with the next source. If all fail, the caller prints installation instructions.
       console.error(`PostgreSQL could not be fetched: ${(error as Error).message}`);
     }
   }
@@ -61,6 +64,7 @@ const installLines: Readonly<Record<string, string>> = {
   alpine: "sudo apk add postgresql",
 };
 
+// Returns the PostgreSQL install command for this platform. Sample `osRelease`:
 // ID="rocky"
 // ID_LIKE="rhel centos fedora"
 export function chooseInstallLine(platform: string, osRelease: string): string {

@@ -2,7 +2,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { freePort } from "../free-port";
 
-/** One node of the embedded cluster, as a test may need it. */
+/** The address, ports and paths of one node in the embedded cluster. */
 export interface EmbeddedNode {
   readonly name: string;
   readonly address: string;
@@ -10,16 +10,19 @@ export interface EmbeddedNode {
   readonly postgresPort: number;
   readonly dataDirectory: string;
   readonly socketDirectory: string;
-  /** PostgreSQL's programs. */
+  /** The directory that contains the PostgreSQL programs. */
   readonly binDirectory: string;
-  /** The account that SSH logs in and that owns the server. */
+  /** The OS account that is used for SSH logins and owns the server. */
   readonly account: string;
 }
 
-// sockaddr_un.sun_path holds 108 bytes with its closing zero; PostgreSQL refuses longer ones.
+// sockaddr_un.sun_path holds 108 bytes including the terminating NUL. PostgreSQL rejects longer socket paths.
 const longestSocketPath = 107;
 
-/** Places three nodes: on Linux each on its own loopback address with one port for all, elsewhere on one address with own ports. */
+/**
+ * Assigns addresses, ports and directories to the nodes. On Linux each node has its own loopback address and all use
+ * the same ports. Elsewhere they share one address and use different ports.
+ */
 export async function layOutNodes(
   directory: string,
   names: readonly string[],

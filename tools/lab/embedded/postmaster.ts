@@ -4,15 +4,16 @@ import { join } from "node:path";
 import { childrenOf } from "../sshd";
 import { idsOf } from "./room";
 
-/** The process ids of a running server as this process sees them. */
+/** The PIDs of a running server in this process's PID namespace. */
 export interface ServerProcesses {
   readonly postmaster: number;
   readonly children: readonly number[];
 }
 
 /**
- * The server of a data directory, or null when none runs. The id in postmaster.pid may be stale, of another process
- * by now, and counts in the node's own namespace: it is believed only for a process that works in this very directory.
+ * Finds the server processes of a data directory, or returns null if no server is running. The PID in postmaster.pid
+ * may be stale or reused and is relative to the node's namespace, so it is trusted only if that process uses this data
+ * directory.
  */
 export function serverOf(dataDirectory: string): ServerProcesses | null {
   const pidFile = join(dataDirectory, "postmaster.pid");
@@ -30,7 +31,7 @@ function byProc(dataDirectory: string, written: number): number | null {
     try {
       if (readlinkSync(`/proc/${pid}/cwd`) === wanted && idsOf(pid).at(-1) === written) return pid;
     } catch (error) {
-      // Gone since the listing, or another account's process, which cannot be one of the cluster's.
+      // The process has exited since the listing, or it belongs to another account and so is not part of the cluster.
       const code = (error as NodeJS.ErrnoException).code;
       if (code !== "ENOENT" && code !== "ESRCH" && code !== "EACCES" && code !== "EPERM") throw error;
     }
@@ -43,13 +44,13 @@ function byPs(dataDirectory: string, written: number): number | null {
     const line = execFileSync("ps", ["-p", String(written), "-o", "args="], { encoding: "utf8" });
     return line.includes(`-D ${dataDirectory}`) ? written : null;
   } catch (error) {
-    // ps ends with 1 when there is no such process.
+    // ps exits with status 1 if the process does not exist.
     if ((error as { status?: number }).status === 1) return null;
     throw error;
   }
 }
 
-/** Sends a signal to the postmaster and all its children; those that ended meanwhile do not matter. */
+/** Sends a signal to the postmaster and all its children, ignoring processes that have already exited. */
 export function signalServer(server: ServerProcesses, signal: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
   for (const pid of [server.postmaster, ...server.children]) {
     try {

@@ -9,18 +9,18 @@ import { secludingArguments, type Account, type Seclusion } from "./account";
 const here = dirname(fileURLToPath(import.meta.url));
 const runFile = promisify(execFile);
 
-/** Where the processes of one node run: in namespaces of its own, or plainly on the machine. */
+/** The environment in which a node's processes run: either separate namespaces or directly on the machine. */
 export interface Room {
-  /** Words to put before a program so that it runs in this room as the node's account. */
+  /** Command-line arguments to put before a program so that it runs in this sandbox as the node's account. */
   readonly prefix: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** For spawn: changes to the account where `prefix` does not do so. */
+  /** Spawn options that switch to the node's account if `prefix` does not. */
   readonly identity: { readonly uid?: number; readonly gid?: number };
-  /** Runs a program to its end; rejects with its words when it fails. */
+  /** Runs a program to completion and returns its output. Rejects with the error output if the program fails. */
   run(program: string, args: readonly string[]): Promise<string>;
 }
 
-/** Prepares the room of one node. Whatever is started in it ends when this process does. */
+/** Creates the sandbox for one node. Processes started in the sandbox are killed when this process exits. */
 export async function openRoom(
   seclusion: Seclusion,
   account: Account,
@@ -56,7 +56,7 @@ async function secludedPrefix(
 ): Promise<readonly string[]> {
   const script = join(here, "node-init.sh");
   const overlay = account.overlay === null ? ["-", "-"] : [account.overlay.passwd, account.overlay.group];
-  // The trailing slash lets the supervisor tell this directory from another that begins like it.
+  // The trailing slash lets the supervisor distinguish this directory from others with the same prefix.
   const args = [...secludingArguments(seclusion), "sh", script, `${clusterDirectory}/`, node, ...overlay];
   const init = spawn("unshare", args, { stdio: ["pipe", "pipe", "pipe"], detached: true });
   await saysReady(init, node);
@@ -81,7 +81,10 @@ function saysReady(init: ChildProcess, node: string): Promise<void> {
   });
 }
 
-/** Starts the process that ends everything and removes the directory when its stdin closes. */
+/**
+ * Starts a supervisor process that kills the cluster's processes and removes its directory when the supervisor's stdin
+ * closes.
+ */
 export function startSupervisor(clusterDirectory: string): ChildProcess {
   return spawn("sh", [join(here, "supervisor.sh"), clusterDirectory], {
     stdio: ["pipe", "ignore", "inherit"],
@@ -90,7 +93,7 @@ export function startSupervisor(clusterDirectory: string): ChildProcess {
   });
 }
 
-/** Process ids as the namespaces of a process see it, outermost first. */
+/** Returns a process's PID in each of its PID namespaces, outermost first. */
 export function idsOf(pid: number): readonly number[] {
   const line = /^NSpid:\s+(.*)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
   return line === undefined ? [pid] : line.trim().split(/\s+/).map(Number);

@@ -6,16 +6,18 @@ import type { Account } from "./account";
 import type { EmbeddedNode } from "./node-layout";
 import type { Room } from "./room";
 
-/** The account of the databases, by PostgreSQL's custom; the node's own account is a superuser too. */
+/**
+ * The conventional name of the PostgreSQL superuser. The role named after the node's OS account is also a superuser.
+ */
 export const superuser = "postgres";
 export const replicationUser = "replicator";
 
-/** The replication slot a standby of this name uses on its primary. */
+/** Returns the name of the replication slot that the given standby uses on its primary. */
 export function slotOf(node: string): string {
   return `slot_${node.replaceAll("-", "_")}`;
 }
 
-/** Makes an empty database cluster with data checksums and this laboratory's settings. */
+/** Runs initdb with data checksums and applies the lab's settings. */
 export async function makeDatabaseCluster(
   room: Room,
   node: EmbeddedNode,
@@ -29,20 +31,20 @@ export async function makeDatabaseCluster(
     ...["--encoding=UTF8", "--auth-local=peer", "--auth-host=scram-sha-256", "--no-sync"],
   ]);
   rmSync(passwordFile);
-  // Outside the data directory, as on Debian: pg_rewind and base backups copy every file in it, and the node would
-  // come back with another node's address.
+  // Keep per-node settings outside the data directory, as Debian does. pg_rewind and base backups copy every file in
+  // that directory, which would give the node another node's address.
   appendFileSync(
     join(node.dataDirectory, "postgresql.conf"),
     `\n# The settings of this node.\ninclude '../node.conf'\n`,
   );
   writeOwned(account, join(node.dataDirectory, "pg_hba.conf"), hostRules());
-  // A peer is who the kernel says it is: the account may be the databases' superuser, by custom name and by its own.
+  // For peer authentication, map the OS account to both superuser roles: postgres and the role named after the account.
   const identities = [superuser, account.name].map((role) => `node ${account.name} ${role}\n`).join("");
   writeOwned(account, join(node.dataDirectory, "pg_ident.conf"), identities);
   writeNodeSettings(node, account);
 }
 
-/** Only what differs between nodes and what replication needs; everything else is PostgreSQL's standard. */
+/** Writes the per-node and replication settings. All other settings keep PostgreSQL's defaults. */
 function writeNodeSettings(node: EmbeddedNode, account: Account): void {
   const settings = {
     cluster_name: node.name,
@@ -59,7 +61,7 @@ function writeNodeSettings(node: EmbeddedNode, account: Account): void {
     wal_keep_size: "64MB",
     max_slot_wal_keep_size: "256MB",
     shared_buffers: "16MB",
-    // In the data directory rather than in /dev/shm, where a killed server would leave it.
+    // Keep dynamic shared memory in the data directory, because a killed server would leak it in /dev/shm.
     dynamic_shared_memory_type: "mmap",
     log_line_prefix: "%m [%p] ",
     logging_collector: "off",
@@ -68,7 +70,10 @@ function writeNodeSettings(node: EmbeddedNode, account: Account): void {
   writeOwned(account, join(node.dataDirectory, "..", "node.conf"), lines.join(""));
 }
 
-/** Connections between loopback addresses come from 127.0.0.1, hence the whole block. */
+/**
+ * Returns pg_hba.conf. It allows all of 127.0.0.0/8, because connections between loopback addresses originate from
+ * 127.0.0.1.
+ */
 function hostRules(): string {
   return [
     "local all all peer map=node",
@@ -79,7 +84,7 @@ function hostRules(): string {
   ].join("\n");
 }
 
-/** Starts a server and waits until it answers. */
+/** Starts a node's PostgreSQL server and waits until it accepts connections. */
 export async function startServer(room: Room, node: EmbeddedNode): Promise<void> {
   const log = join(node.dataDirectory, "..", "postgres.log");
   await room.run(join(node.binDirectory, "pg_ctl"), [
@@ -95,7 +100,7 @@ export async function startServer(room: Room, node: EmbeddedNode): Promise<void>
   ]);
 }
 
-/** On the primary: the roles, and a slot for each standby to be. */
+/** Creates the roles on the primary, and a replication slot for each future standby. */
 export async function allowReplication(
   primary: Client,
   account: Account,
@@ -108,7 +113,7 @@ export async function allowReplication(
     await primary.query("SELECT pg_create_physical_replication_slot($1, true)", [slotOf(standby.name)]);
 }
 
-/** Makes standbys out of a running primary by its low-level backup interface; the npm packages have no pg_basebackup. */
+/** Creates standbys from a running primary with the low-level backup API, so that pg_basebackup is not required. */
 export async function copyToStandbys(
   primary: Client,
   source: EmbeddedNode,
@@ -125,14 +130,15 @@ export async function copyToStandbys(
     writeOwned(account, join(standby.dataDirectory, "backup_label"), label);
     writeOwned(account, join(standby.dataDirectory, "standby.signal"), "");
     const connection = `host=${source.address} port=${source.postgresPort} user=${replicationUser} passfile=${passwordFile} application_name=${standby.name}`;
-    // Where pg_basebackup -R writes it, and ALTER SYSTEM later.
+    // Use postgresql.auto.conf, the same file that pg_basebackup -R and ALTER SYSTEM write.
     const lines = [`primary_conninfo = '${connection}'`, `primary_slot_name = '${slotOf(standby.name)}'`];
     writeOwned(account, join(standby.dataDirectory, "postgresql.auto.conf"), `${lines.join("\n")}\n`);
     writeNodeSettings(standby, account);
   }
 }
 
-// What a base backup leaves out, by the manual's chapter on the low-level interface.
+// The directory contents and files that a base backup omits, according to the PostgreSQL manual's section on the
+// low-level API.
 const emptied = ["pg_replslot", "pg_dynshmem", "pg_notify", "pg_serial", "pg_snapshots", "pg_stat_tmp", "pg_subtrans"];
 const leftOut = ["postmaster.pid", "postmaster.opts"];
 
@@ -157,7 +163,7 @@ function giveAll(directory: string, account: Account): void {
   }
 }
 
-/** Waits until the primary sees every one of the standbys streaming. */
+/** Waits until the primary reports every standby as streaming. */
 export async function allStreaming(primary: Client, standbys: readonly EmbeddedNode[]): Promise<void> {
   const names = standbys.map((standby) => standby.name);
   for (let attempt = 0; attempt < 600; attempt += 1) {
@@ -170,13 +176,13 @@ export async function allStreaming(primary: Client, standbys: readonly EmbeddedN
   throw new Error(`${names.join(" and ")} did not begin to stream within 30 s; see postgres.log of each node`);
 }
 
-/** Makes a directory that belongs to the account. */
+/** Creates a directory owned by the account. */
 export function makeOwned(account: Account, path: string): void {
   mkdirSync(path, { recursive: true, mode: 0o700 });
   chownSync(path, account.uid, account.gid);
 }
 
-/** Writes a file that the account owns and nobody else reads. */
+/** Writes a file that is owned by the account and readable only by that account. */
 export function writeOwned(account: Account, path: string, text: string): void {
   writeFileSync(path, text, { mode: 0o600 });
   chownSync(path, account.uid, account.gid);

@@ -2,15 +2,15 @@ import type { RunOn } from "../clusters/cluster-recipe";
 
 export interface AnswerFaults {
   /**
-   * Lets `date` tell a time that is so many seconds ahead, or behind when negative. Other programs see the machine's clock,
-   * which all hosts share and none can set.
+   * Makes `date` report a time that is `seconds` ahead, or behind if negative. Other programs still see the machine's
+   * clock, which all hosts share and cannot set.
    */
   skewClock(host: string, seconds: number): Promise<void>;
   restoreClock(host: string): Promise<void>;
-  /** Puts a program's answer behind some text and bytes that are no text at all. */
+  /** Prefixes a program's output with some text and random binary data. */
   garble(host: string, program: string): Promise<void>;
   ungarble(host: string, program: string): Promise<void>;
-  /** Lets the login shells of root and admin greet everyone, also those who only run a command. */
+  /** Makes the shells of root and admin print a greeting, even for non-interactive commands. */
   greetLogins(host: string): Promise<void>;
   greetNobody(host: string): Promise<void>;
 }
@@ -32,7 +32,7 @@ export function answerFaults(run: RunOn): AnswerFaults {
         standIn(program, `printf 'error: \\377\\376\\200\\n'; head -c 64 /dev/urandom; exec "$real" "$@"`),
       )),
     ungarble: async (host, program) => void (await run(host, original(program))),
-    // First in the file: Debian's ends itself early for shells that nobody types in.
+    // Insert at the top, because Debian's .bashrc returns early for non-interactive shells.
     greetLogins: async (host) =>
       void (await run(
         host,
@@ -46,7 +46,10 @@ export function answerFaults(run: RunOn): AnswerFaults {
   };
 }
 
-/** Puts a script in a program's place; $real is the program, under its own name, since some act by the name they have. */
+/**
+ * Returns commands that replace a program with a wrapper script. $real points to the original under its own file name,
+ * because some programs behave according to their name.
+ */
 function standIn(program: string, script: string): string {
   return `path=$(readlink -f "$(dirname "$(command -v ${program})")")/${program}
 [ ! -e "$path.original" ] || { echo "${program} is replaced already" >&2; exit 1; }

@@ -4,19 +4,19 @@ import { firstProcess, switchOff, switchOn, untilAccepts } from "../hosts/host";
 import type { HostRecord, LabRecord } from "../hosts/labs";
 
 export interface HostFaults {
-  /** Cuts the host's power: nothing of it runs or answers. What it had written stays. */
+  /** Simulates a power cut: all processes die and the host stops responding. Data already written is preserved. */
   switchOff(host: string): Promise<void>;
-  /** Boots it again and returns when its sshd answers. */
+  /** Boots the host and resolves when its sshd accepts connections. */
   switchOn(host: string): Promise<void>;
-  /** Stops every process of the host: its kernel still answers pings and accepts connections, nothing else happens. */
+  /** Freezes every process on the host. The kernel still answers pings and accepts connections. */
   freeze(host: string): void;
   thaw(host: string): void;
-  /** Lets the host use only that much of one processor, in percent. */
+  /** Limits the host to the given percentage of one CPU. */
   slowCpu(host: string, percent: number): void;
   fullCpu(host: string): void;
-  /** Fills a data disk to the last byte; the first disk unless another is named by where it is mounted. */
+  /** Fills a data disk completely. Uses the host's first disk unless a mount point is given. */
   fillDisk(host: string, mountedOn?: string): Promise<void>;
-  /** Takes what became free on a filled disk since. */
+  /** Fills any space that has been freed since the disk was filled. */
   keepDiskFull(host: string, mountedOn?: string): Promise<void>;
   freeDisk(host: string, mountedOn?: string): Promise<void>;
 }

@@ -8,29 +8,35 @@ import type { LabRecord } from "../hosts/labs";
 import { identityOf, isSameProcess, type ProcessIdentity } from "../hosts/process-identity";
 import { childrenOf } from "../sshd";
 
-/** Where the desktop, which also is where SSH comes from, takes part in a fault like a host. */
+/**
+ * The pseudo host name for the client machine, where SSH connections originate. Network faults accept it in place of a
+ * host.
+ */
 export const desktop = "desktop";
 
 export interface NetworkFaults {
   /**
-   * Drops every packet between the two groups, at the switch: both sides see silence, no refusal. SSH from the desktop goes
-   * on unless `desktop` is in a group.
+   * Drops every packet between the two groups at the switch, so connections time out instead of being refused. SSH from
+   * the client keeps working unless "desktop" is in a group.
    */
   partition(group: readonly string[], other: readonly string[]): Promise<void>;
-  /** Drops what the first group sends to the second, and not what comes back. */
+  /** Drops packets from the first group to the second, but not in the opposite direction. */
   partitionOneWay(from: readonly string[], to: readonly string[]): Promise<void>;
-  /** Ends all partitions. */
+  /** Removes all network partitions. */
   healPartitions(): Promise<void>;
-  /** Drops what a host sends to that port of any host, its own included: one service is lost to it, and nothing else. */
+  /**
+   * Drops packets that a host sends to this port on any host, including itself, so that it loses access to just one
+   * service.
+   */
   cutPort(host: string, port: number): Promise<void>;
   healPorts(host: string): Promise<void>;
-  /** Loses that share of the packets to and from a host, at random. */
+  /** Randomly drops the given percentage of packets to and from a host. */
   losePackets(host: string, percent: number): Promise<void>;
   loseNoPackets(host: string): Promise<void>;
-  /** Holds every packet to and from a host back for so long, each way, give or take the jitter. */
+  /** Delays every packet to and from a host by `delayMs` in each direction, plus or minus the jitter. */
   delayPackets(host: string, delayMs: number, jitterMs?: number): Promise<void>;
   delayNoPackets(host: string): Promise<void>;
-  /** Lets no more than that through, each way. */
+  /** Limits the host's bandwidth in each direction. */
   limitRate(host: string, kilobitsPerSecond: number): Promise<void>;
   limitNoRate(host: string): Promise<void>;
 }
@@ -55,7 +61,8 @@ export function networkFaults(lab: LabRecord): NetworkFaults {
     cutPort: (host, port) => filterOn(lab, host, `add rule inet lab ports tcp dport ${port} drop`),
     healPorts: (host) => filterOn(lab, host, "flush chain inet lab ports"),
     losePackets: async (host, percent) => {
-      // A delayed host is behind a second bridge, whose port `ta-` is; packets are lost at the switch, once.
+      // A host with added delay sits behind a second bridge, attached by the `ta-` port. Exclude that port so that
+      // packet loss is applied only once, at the switch.
       const ports = `{ "v-${host}", "tb-${host}" }`;
       const lossy = `ether type ip numgen random mod 1000 < ${Math.round(percent * 10)} counter drop`;
       await nft(lab, [
@@ -93,14 +100,17 @@ function inNetworkOf(lab: LabRecord, host: string): [string, string] {
   return ["nsenter", `--net=${lab.directory}/room/net/${host}`];
 }
 
-/** What a host sends to itself never crosses the switch. */
+/**
+ * Adds a filter inside the host's network namespace, because packets that a host sends to itself never cross the
+ * switch.
+ */
 async function filterOn(lab: LabRecord, host: string, command: string): Promise<void> {
   const [enter, network] = inNetworkOf(lab, host);
   const ports = "add table inet lab; add chain inet lab ports { type filter hook output priority 0; }";
   await runInside(lab.inside, enter, [network, "nft", `${ports}; ${command}`]);
 }
 
-/** Makes a chain that sees what crosses the switch; leaves one that is there as it is. */
+/** Returns the nft command that adds a chain for packets crossing the switch. An existing chain is left unchanged. */
 function chain(name: string): string {
   return `add chain bridge lab ${name} { type filter hook forward priority 0; }`;
 }
@@ -113,10 +123,12 @@ function nft(lab: LabRecord, commands: readonly string[]): Promise<string> {
   return runInside(lab.inside, "nft", ["add table bridge lab; " + commands.join("; ")]);
 }
 
-/** The kernel's own delay (netem) is a module that many machines do not have; a relay between two taps needs none. */
+/**
+ * Adds latency with a user-space relay between two TAP devices, because many machines lack the kernel's netem module.
+ */
 async function startRelay(lab: LabRecord, host: string, delayMs: number, jitterMs: number): Promise<void> {
   const enter = ["--target", String(lab.inside.pid), "--mount", "--net", "--pid", "--"];
-  // Python comes from the hosts' root file system; the machine need not have it.
+  // Use the Python from the hosts' root file system, so that the machine does not need its own.
   const root = join(lab.directory, "base");
   const start = `mount --rbind /dev ${root}/dev && exec chroot ${root} python3 -c "$0" "$@"`;
   const args = [readFileSync(relayScript, "utf8"), host, String(delayMs), String(jitterMs)];

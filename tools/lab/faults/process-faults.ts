@@ -1,25 +1,28 @@
 import type { RunOn } from "../clusters/cluster-recipe";
 
-/** Which processes of a unit are meant. */
+/** Selects which processes of a systemd unit a fault affects. */
 export interface Whom {
-  /** Only the unit's main process, not what it started. */
+  /** Affect only the unit's main process, not its children. */
   readonly onlyMain?: boolean;
 }
 
 export interface ProcessFaults {
-  /** Kills a service outright, as SIGKILL does; its unit does not restart it unless `restarts`. */
+  /** Kills a service with SIGKILL. systemd does not restart it unless `restarts` is set. */
   kill(host: string, service: string, options?: Whom & { readonly restarts?: boolean }): Promise<void>;
-  /** Starts a killed service again and gives its unit back its own way of restarting. */
+  /** Starts a killed service and restores its unit's original restart policy. */
   revive(host: string, service: string): Promise<void>;
-  /** Kills a service's main process, or all of them, whose unit starts it again after so long; yields when. Mended by `revive`. */
+  /**
+   * Kills a service's main process, or all its processes, and has systemd restart it after `delaySeconds`. Returns the
+   * expected restart time. Undo with `revive`.
+   */
   crash(host: string, service: string, delaySeconds: number, whom?: Whom): Promise<number>;
-  /** Stops a service's processes in their tracks: connections are accepted by the kernel and never answered. */
+  /** Suspends a service with SIGSTOP. The kernel still accepts connections, but they get no response. */
   hang(host: string, service: string, options?: Whom): Promise<void>;
   resume(host: string, service: string, options?: Whom): Promise<void>;
-  /** Ends sshd and every session of it. */
+  /** Stops sshd and kills all its sessions. */
   stopSshd(host: string): Promise<void>;
   startSshd(host: string): Promise<void>;
-  /** Uses up the host's memory until the kernel has killed the service for it; its unit may start it again. */
+  /** Exhausts the host's memory until the OOM killer kills the service. systemd may restart the service. */
   exhaustMemory(host: string, service: string): Promise<void>;
 }
 
@@ -73,7 +76,7 @@ systemctl start ${unitOf(service)}`,
       await run(host, "systemctl start ssh");
     },
     exhaustMemory: async (host, service) => {
-      // The kernel kills the service first, being told that it is the least wanted, and then what ate the memory.
+      // With the highest oom_score_adj, the service is killed first, followed by the process that consumed the memory.
       await run(
         host,
         `${findProcesses(service, false)}
@@ -90,8 +93,8 @@ function unitOf(service: string): string {
 }
 
 /**
- * Sets $pids to the service's processes and $unit to whether a systemd unit runs them; where none does, they are looked for
- * by the name of the process, for what supervisor, runit or nobody keeps alive.
+ * Returns a script that sets $pids to the service's processes and $unit to whether systemd manages them. Without a
+ * systemd unit (Supervisor, runit or no service manager), the processes are found by name.
  */
 function findProcesses(service: string, onlyMain: boolean): string {
   const unit = unitOf(service);

@@ -1,15 +1,15 @@
 import type { Faults } from "../start-lab";
 
-/** A fault or its mend as a person types it. */
+/** A subcommand of `npm run lab` that injects or removes a fault. */
 export interface Verb {
   readonly name: string;
-  /** The words it takes, in capitals; those in brackets may be left out. */
+  /** The argument names in capitals. Arguments in brackets are optional. */
   readonly takes: string;
   readonly does: string;
   act(faults: Faults, words: readonly string[]): Promise<void> | void;
 }
 
-/** Hosts as a person lists them: `r1,r2`; `desktop` is where SSH comes from. */
+/** Parses a comma-separated host list such as `r1,r2`. The name "desktop" stands for the client machine. */
 const list = (words: string | undefined): readonly string[] => (words ?? "").split(",");
 
 function number(what: string, word: string | undefined): number {

@@ -2,13 +2,18 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const mountPoint = "/sys/fs/cgroup";
-/** Version 1 hierarchies that a host gets a group in; `unified` is version 2, which systemd and freezing need in either case. */
+/**
+ * The cgroup v1 hierarchies in which each host gets a group. The v2 hierarchy (`unified`) is always needed as well, for
+ * systemd and for freezing.
+ */
 const versionOneControllers = ["memory", "cpu", "cpuacct", "pids"] as const;
 
-/** The control groups of one lab, a directory for each hierarchy; each host has one of its own name in each. */
+/**
+ * The cgroup directories of one lab, keyed by hierarchy. Each host has a subdirectory with its name in each of them.
+ */
 export type LabCgroups = Readonly<Record<string, string>>;
 
-/** Where the groups of a lab go: nested below the caller's where version 1 is in use, else below the root. */
+/** Chooses the paths of a lab's cgroups: under the caller's cgroups with cgroup v1, or under the root with v2. */
 export function placeCgroups(labName: string): LabCgroups {
   if (existsSync(join(mountPoint, "cgroup.controllers"))) return { unified: join(mountPoint, labName) };
   const own = new Map(
@@ -39,7 +44,7 @@ export function setMemoryLimit(groups: LabCgroups, host: string, megabytes: numb
   else writeFileSync(join(unified(groups), host, "memory.max"), bytes);
 }
 
-/** How much of one processor the host may use, in percent; null for no limit. */
+/** Limits the host to a percentage of one CPU. Null removes the limit. */
 export function setCpuShare(groups: LabCgroups, host: string, percent: number | null): void {
   const periodUs = 100_000;
   const quotaUs = percent === null ? null : Math.max(1_000, Math.round((periodUs * percent) / 100));
@@ -51,7 +56,7 @@ export function setFrozen(groups: LabCgroups, host: string, frozen: boolean): vo
   writeFileSync(join(unified(groups), host, "cgroup.freeze"), frozen ? "1" : "0");
 }
 
-/** The groups of one host, for a process that must be counted to it. */
+/** Returns the cgroup directories of one host, so that a process can be accounted to that host. */
 export function groupsOfHost(groups: LabCgroups, host: string): readonly string[] {
   return Object.values(groups).map((group) => join(group, host));
 }

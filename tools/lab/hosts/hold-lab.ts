@@ -1,4 +1,5 @@
-// Holds a lab of the named cluster until it is killed; prints where the lab is once it is healthy. For the lab's own test.
+// Starts a lab with the named cluster, prints the lab record once it is healthy, and runs until killed. Used by the
+// lab's own tests.
 import { startLab } from "../start-lab";
 
 const lab = await startLab(process.argv[2] ?? "etcd");

@@ -20,7 +20,7 @@ export interface Ended {
   readonly stderr: string;
 }
 
-/** Lays down what a host finds at its first boot: its name, keys, disks, and the script that prepares it. */
+/** Writes the files that a host needs for its first boot: host name, SSH keys, disk list and setup script. */
 export async function seedHost(
   lab: { readonly directory: string; readonly hosts: readonly HostRecord[] },
   host: HostRecord,
@@ -47,7 +47,7 @@ export async function seedHost(
   writeFileSync(join(seed, "prepare.sh"), `export PATH=${path}\n${prepare}`);
 }
 
-/** Thirty-two hexadecimal digits that differ from host to host and lab to lab. */
+/** Derives a 32-digit hexadecimal machine ID from the IP address, so that it is unique across hosts and labs. */
 function machineId(address: string): string {
   return address
     .split(".")
@@ -61,7 +61,7 @@ export function hostKeyOf(lab: { readonly directory: string }, host: HostRecord)
   return readFileSync(file, "utf8").split(" ").slice(0, 2).join(" ");
 }
 
-/** Switches a host on and returns when its systemd runs. */
+/** Boots a host and resolves when its systemd is running. */
 export async function switchOn(lab: LabRecord, host: HostRecord): Promise<void> {
   const seed = join(lab.directory, "hosts", host.name);
   const log = openSync(join(seed, "console.log"), "a");
@@ -73,7 +73,7 @@ export async function switchOn(lab: LabRecord, host: HostRecord): Promise<void> 
   for (let attempt = 0; attempt < 3000; attempt += 1) {
     if (child.exitCode !== null)
       throw new Error(`${host.name} ended at once:\n${readFileSync(join(seed, "console.log"), "utf8")}`);
-    // nsenter, then unshare, then the host's first process, which has become systemd.
+    // The process chain is nsenter, then unshare, then the host's init process, which has become systemd.
     const first = identityOf(childrenOf(child.pid ?? -1)[1] ?? -1);
     if (first !== null && existsSync(`/proc/${first.pid}/root/run/systemd/private`)) {
       writeFileSync(join(seed, "first-process.json"), JSON.stringify(first));
@@ -86,7 +86,7 @@ export async function switchOn(lab: LabRecord, host: HostRecord): Promise<void> 
   );
 }
 
-/** Cuts the host's power: every process of it ends at once, and its cable is dead. */
+/** Simulates a power cut by taking the host's network link down and killing all its processes. */
 export async function switchOff(lab: LabRecord, host: HostRecord): Promise<void> {
   const first = firstProcess(lab, host);
   if (first === null) return;
@@ -96,7 +96,7 @@ export async function switchOff(lab: LabRecord, host: HostRecord): Promise<void>
   rmSync(firstProcessFile(lab, host), { force: true });
 }
 
-/** The host's systemd, or null when the host is off. */
+/** Returns the host's systemd process, or null if the host is off. */
 export function firstProcess(lab: LabRecord, host: HostRecord): ProcessIdentity | null {
   const file = firstProcessFile(lab, host);
   if (!existsSync(file)) return null;
@@ -108,7 +108,7 @@ function firstProcessFile(lab: LabRecord, host: HostRecord): string {
   return join(lab.directory, "hosts", host.name, "first-process.json");
 }
 
-/** Runs a shell script as root on the host without SSH, so also when its network or sshd is broken. */
+/** Runs a shell script as root on the host without SSH, so it works even if the host's network or sshd is broken. */
 export async function runOnHost(lab: LabRecord, host: HostRecord, script: string): Promise<Ended> {
   const first = firstProcess(lab, host);
   if (first === null) throw new Error(`${host.name} is off`);
@@ -124,7 +124,7 @@ export async function runOnHost(lab: LabRecord, host: HostRecord, script: string
   }
 }
 
-/** Waits until something accepts connections there. */
+/** Waits until the address and port accept TCP connections. */
 export async function untilAccepts(address: string, port: number, deadlineMs: number): Promise<void> {
   const end = Date.now() + deadlineMs;
   while (!(await accepts(address, port))) {

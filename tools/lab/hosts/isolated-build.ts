@@ -3,8 +3,9 @@ import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { promisify } from "node:util";
 
 /**
- * Runs a build command in mount and PID namespaces of its own. mmdebstrap mounts /proc, /sys and /dev inside the directory that it fills.
- * This way the machine never sees those mounts, and the build and all its children end when this process does, however it ends.
+ * Runs a build command in separate mount and PID namespaces. mmdebstrap mounts /proc, /sys and /dev inside its target
+ * directory, and the namespaces hide those mounts from the machine. The build and all its children are killed when this
+ * process exits for any reason.
  */
 export async function runIsolatedBuild(command: readonly string[], timeoutMs: number): Promise<void> {
   const namespaces = ["--mount", "--propagation", "private", "--pid", "--fork", "--kill-child", "--mount-proc"];
@@ -16,7 +17,10 @@ export async function runIsolatedBuild(command: readonly string[], timeoutMs: nu
   });
 }
 
-/** Deletes what an interrupted build left. Refuses if anything is mounted in it, because the deletion would continue into that mount. */
+/**
+ * Deletes the directory of an interrupted build. Refuses if anything is mounted in it, because the deletion would
+ * continue into that mount.
+ */
 export function removeUnfinishedBuild(directory: string): void {
   if (!existsSync(directory)) return;
   const mounts = listMountsUnder(directory);
@@ -27,6 +31,7 @@ export function removeUnfinishedBuild(directory: string): void {
   rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
 }
 
+// Lists the mount points under a directory. Sample line from /proc/self/mountinfo:
 // 412 29 0:21 / /srv/my\040checkout/.cache/lab-root-5580632218e6.part/proc ro,relatime shared:12 - proc proc rw
 export function listMountsUnder(directory: string): readonly string[] {
   const prefix = `${realpathSync(directory)}/`;

@@ -10,18 +10,24 @@ import { identityOf, isSameProcess, type ProcessIdentity } from "./process-ident
 
 const here = dirname(fileURLToPath(import.meta.url));
 const runFile = promisify(execFile);
-/** What would reach the machine itself: its clock, modules, devices, kernel log, security policy. */
+/**
+ * Capabilities that lab hosts must not have, because they affect the real machine's clock, modules, devices, kernel log
+ * or security policy.
+ */
 export const droppedCapabilities =
   "-sys_time,-sys_module,-sys_rawio,-mknod,-syslog,-wake_alarm,-block_suspend,-mac_admin,-mac_override,-bpf,-perfmon";
 
 export interface Keeper {
   readonly keeper: ProcessIdentity;
   readonly inside: ProcessIdentity;
-  /** Lets the lab live on when this process ends. */
+  /** Keeps the lab running after this process exits. */
   letStay(): void;
 }
 
-/** Makes the namespaces of a lab. They and all in them end with this process, unless told to stay. */
+/**
+ * Starts the supervisor process that creates a lab's namespaces. The namespaces and their processes are destroyed when
+ * this process exits, unless `letStay` is called.
+ */
 export async function startKeeper(directory: string, cgroups: LabCgroups, diskSize: string): Promise<Keeper> {
   writeFileSync(join(directory, "disk-size"), diskSize);
   writeFileSync(join(directory, "dropped-capabilities"), droppedCapabilities);
@@ -32,7 +38,7 @@ export async function startKeeper(directory: string, cgroups: LabCgroups, diskSi
       .join(""),
   );
   const log = openSync(join(directory, "keeper.log"), "a");
-  // Out of the terminal's process group, so that Ctrl-C reaches the starter alone.
+  // Detach from the terminal's process group, so that Ctrl-C reaches only the parent process.
   const child = spawn("bash", [join(here, "keeper.sh"), directory], { stdio: ["pipe", log, log], detached: true });
   closeSync(log);
   child.unref();
@@ -49,7 +55,7 @@ async function insideOf(child: ChildProcess, directory: string): Promise<Process
     existsSync(directory) ? readFileSync(join(directory, "keeper.log"), "utf8") : "its directory is gone";
   for (let attempt = 0; attempt < 1000; attempt += 1) {
     if (child.exitCode !== null) throw new Error(`the lab's keeper ended with ${child.exitCode}:\n${log()}`);
-    // keeper.sh, then unshare, then the first process inside.
+    // The process chain is keeper.sh, then unshare, then the init process of the lab's namespaces.
     if (existsSync(join(directory, "ready"))) {
       const inside = identityOf(childrenOf(child.pid ?? -1)[1] ?? -1);
       if (inside !== null) return inside;
@@ -59,13 +65,16 @@ async function insideOf(child: ChildProcess, directory: string): Promise<Process
   throw new Error(`the lab's namespaces were not ready within 10 s:\n${log()}`);
 }
 
-/** Runs a program in the lab's namespaces, beside its hosts. */
+/** Runs a program in the lab's namespaces, outside any of its hosts. */
 export async function runInside(inside: ProcessIdentity, program: string, args: readonly string[]): Promise<string> {
   const enter = ["--target", String(inside.pid), "--mount", "--net", "--pid", "--", program, ...args];
   return (await runFile("nsenter", enter, { maxBuffer: 16 << 20 })).stdout;
 }
 
-/** Joins the desktop to the lab's switch with an address of its own. The cable goes with the lab's network. */
+/**
+ * Connects this machine to the lab's switch with a veth pair and assigns it an address. The pair is removed with the
+ * lab's network namespace.
+ */
 export async function plugInDesktop(inside: ProcessIdentity, cable: string, address: string): Promise<void> {
   await runFile("ip", ["link", "add", cable, "type", "veth", "peer", "name", "desktop", "netns", String(inside.pid)]);
   await runInside(inside, "ip", ["link", "set", "desktop", "master", "switch", "up"]);
@@ -73,7 +82,7 @@ export async function plugInDesktop(inside: ProcessIdentity, cable: string, addr
   await runFile("ip", ["link", "set", cable, "up"]);
 }
 
-/** Ends a lab and returns when nothing of it is left. */
+/** Stops a lab and resolves when it has been completely removed. */
 export async function endLab(directory: string, inside: ProcessIdentity): Promise<void> {
   if (isSameProcess(inside)) process.kill(inside.pid, "SIGKILL");
   for (let attempt = 0; attempt < 1000 && existsSync(directory); attempt += 1) await pause(20);

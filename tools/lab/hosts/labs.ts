@@ -9,7 +9,10 @@ import { isSameProcess, thisProcess, type ProcessIdentity } from "./process-iden
 export const thisCheckout = resolve(dirname(fileURLToPath(import.meta.url)), "../../..");
 
 const directoryOfLabs = "/run/evenkeel-lab";
-/** Reserved for trying out network devices, so that it is in nobody's office or VPN; one /24 a lab. */
+/**
+ * Each lab gets one /24 from the range reserved for network benchmarks, which does not clash with office networks or
+ * VPNs.
+ */
 const networksOf = (lab: number): string => `198.18.${lab}`;
 
 export interface HostRecord {
@@ -17,25 +20,28 @@ export interface HostRecord {
   readonly cluster: string;
   readonly address: string;
   readonly memoryMb: number;
-  /** Directories that lie on a disk of the host's own. */
+  /** Directories that are mounted from a separate disk on the host. */
   readonly disks: readonly string[];
 }
 
-/** All there is to know of a running lab; kept in its directory, so that any later command finds it. */
+/**
+ * The complete description of a running lab. It is saved in the lab's directory so that later commands can find the
+ * lab.
+ */
 export interface LabRecord {
   readonly directory: string;
-  /** The first three numbers of its addresses; the desktop has .254. */
+  /** The first three octets of the lab's IP addresses. The client machine uses .254. */
   readonly network: string;
   readonly clusters: readonly string[];
   readonly hosts: readonly HostRecord[];
   readonly cgroups: LabCgroups;
-  /** Outside the lab: cleans up after it. */
+  /** The supervisor process, which runs outside the lab and cleans up when the lab stops. */
   readonly keeper: ProcessIdentity;
-  /** The first process inside the lab's namespaces. */
+  /** The init process of the lab's namespaces. */
   readonly inside: ProcessIdentity;
-  /** The checkout whose tool started it; its commands leave the labs of others alone. */
+  /** The checkout that started the lab. Lab commands ignore labs from other checkouts. */
   readonly checkout: string;
-  /** Ready, that is every cluster healthy, and left running for people. */
+  /** True once all clusters are healthy and the lab has been left running for manual use. */
   readonly stays: boolean;
 }
 
@@ -45,7 +51,7 @@ export interface Condition {
   readonly name: string;
 }
 
-/** Takes a free network and directory for a new lab; two processes never get the same. */
+/** Atomically reserves a free network and directory for a new lab. */
 export function claimLab(): Condition {
   removeDeadLabs();
   const taken = Object.values(networkInterfaces()).flatMap(
@@ -60,7 +66,8 @@ export function claimLab(): Condition {
     mkdirSync(fresh, { mode: 0o755 });
     writeFileSync(join(fresh, "owner.json"), JSON.stringify(thisProcess()));
     try {
-      // Fails when somebody else's directory is there by now, since that is never empty.
+      // The rename fails if another process has claimed the directory first, because a claimed directory is never
+      // empty.
       renameSync(fresh, directory);
       return { directory, network, name: `evenkeel-lab-${lab}` };
     } catch (error) {
@@ -77,7 +84,7 @@ export function writeRecord(record: LabRecord): void {
   renameSync(`${path}.new`, path);
 }
 
-/** The labs that run on this machine. */
+/** Lists the labs that are running on this machine. */
 export function runningLabs(): readonly LabRecord[] {
   return labDirectories().flatMap((directory) => {
     const record = readJson<LabRecord>(join(directory, "lab.json"));
@@ -85,7 +92,7 @@ export function runningLabs(): readonly LabRecord[] {
   });
 }
 
-/** Removes what is left of labs whose processes have all been killed, keeper included. */
+/** Removes the files and cgroups of labs whose processes, including the supervisor, have all been killed. */
 export function removeDeadLabs(): void {
   for (const directory of labDirectories()) {
     const owner = readJson<ProcessIdentity>(join(directory, "owner.json"));
@@ -116,7 +123,7 @@ function readJson<T>(path: string): T | null {
   try {
     return JSON.parse(readFileSync(path, "utf8")) as T;
   } catch (error) {
-    // Gone, or never written: its lab is ending or was never whole.
+    // The file is missing or incomplete, because the lab is stopping or has not finished starting.
     if ((error as NodeJS.ErrnoException).code === "ENOENT" || error instanceof SyntaxError) return null;
     throw error;
   }

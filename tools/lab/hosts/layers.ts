@@ -10,9 +10,9 @@ const recipes = resolve(dirname(fileURLToPath(import.meta.url)), "../layers");
 const buildDeadlineMs = 600_000;
 
 /**
- * The directories to lay over the root file system `base` for the hosts of this cluster, each built once and cached. A layer's recipe is
- * `layers/NAME/make.sh ROOT VERSION BASE`: it lays files down in ROOT as they are to stand on the hosts, and may run the hosts' own programs
- * in BASE.
+ * Returns the layer directories to overlay on the root file system `base` for this cluster's hosts. Each layer is built
+ * once and cached. Its build script, `layers/NAME/make.sh ROOT VERSION BASE`, installs files into ROOT at their final
+ * paths and may run the hosts' programs from BASE.
  */
 export async function layersOf(
   { layers = [] }: ClusterRecipe,
@@ -26,7 +26,8 @@ export async function layersOf(
 
 function layerOf({ name, version }: LayerWish, base: string, say: (line: string) => void): Promise<string> {
   const recipe = join(recipes, name);
-  // What a layer makes with the hosts' own programs fits no other root file system.
+  // Include the root file system in the cache key, because files generated with its programs may not work with another
+  // one.
   const hash = createHash("sha256")
     .update(basename(base))
     .update(readFileSync(join(recipes, "on-a-host.sh")));

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 
-/** A process that is not mistaken for a later one with the same id. */
+/** Identifies a process by PID and start time, so that a reused PID is not mistaken for it. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** When it started, in clock ticks since the machine's boot. */
+  /** The process start time, in clock ticks since boot. */
   readonly startedTicks: string;
 }
 
@@ -11,7 +11,7 @@ export function thisProcess(): ProcessIdentity {
   return identityOf(process.pid) ?? { pid: process.pid, startedTicks: "" };
 }
 
-/** The identity of a running process, or null when there is none of that id or it has ended unreaped. */
+/** Returns the identity of a running process, or null if the PID does not exist or is a zombie. */
 export function identityOf(pid: number): ProcessIdentity | null {
   try {
     // The second field is the name in parentheses, which may hold spaces and parentheses itself.
@@ -24,7 +24,7 @@ export function identityOf(pid: number): ProcessIdentity | null {
   }
 }
 
-/** Whether that very process still runs. */
+/** Returns whether the identified process is still running. */
 export function isSameProcess(identity: ProcessIdentity): boolean {
   return identityOf(identity.pid)?.startedTicks === identity.startedTicks;
 }

@@ -36,11 +36,14 @@ const options = [
   "--skip=check/empty",
   ...["man", "doc", "locale", "info"].map((part) => `--dpkgopt=path-exclude=/usr/share/${part}/*`),
   '--aptopt=APT::Install-Recommends "false"',
-  // The Java packages link into these when they are configured.
+  // The Java packages create symlinks in these directories during installation.
   '--essential-hook=mkdir -p "$1/usr/share/man/man1" "$1/usr/share/man/man7"',
 ];
 
-/** The directory of the root file system that hosts share, read-only; built once (about a minute) and cached. */
+/**
+ * Returns the directory of the read-only root file system that all hosts share. The first call builds and caches it,
+ * which takes about a minute.
+ */
 export async function rootFileSystem(say: (line: string) => void): Promise<string> {
   const text = JSON.stringify([packages, options]) + readFileSync(recipe, "utf8");
   const name = `lab-root-${createHash("sha256").update(text).digest("hex").slice(0, 12)}`;
@@ -48,8 +51,8 @@ export async function rootFileSystem(say: (line: string) => void): Promise<strin
 }
 
 /**
- * The directory of that name in the cache. Where it is not there yet one process lets `build` fill it, while others wait; what was not built
- * to its end is removed.
+ * Returns the cache directory with this name. If it does not exist, one process runs `build` to fill it while other
+ * processes wait. Incomplete builds are removed.
  */
 export async function builtOnce(name: string, build: (work: string) => Promise<void>): Promise<string> {
   const path = join(cache, name);
@@ -68,7 +71,7 @@ export async function builtOnce(name: string, build: (work: string) => Promise<v
   throw new Error(`another process has been building ${path} for ${buildDeadlineMs / 60_000} minutes`);
 }
 
-/** Whether this process is now the one that builds; a builder that has died is no builder. */
+/** Tries to take the build lock and returns whether it succeeded. A lock held by a dead process is removed. */
 function claimBuild(claim: string): boolean {
   mkdirSync(cache, { recursive: true });
   try {
@@ -86,7 +89,7 @@ function builderLives(claim: string): boolean {
   try {
     return isSameProcess(JSON.parse(readFileSync(claim, "utf8")) as ProcessIdentity);
   } catch {
-    // Just removed by its owner, or not yet written whole: looked at again in a moment.
+    // The lock file was just removed or is still being written. The caller retries shortly.
     return true;
   }
 }

@@ -4,7 +4,10 @@ import type { ClientKey } from "../embedded/client-files";
 import { hostKeyOf } from "./host";
 import type { HostRecord } from "./labs";
 
-/** Writes the known host keys and, for each account, an ssh_config that is complete, so that the person's own never mixes in. */
+/**
+ * Writes known_hosts and a self-contained ssh_config for each account, so that the user's own SSH configuration has no
+ * effect.
+ */
 export function writeSshFiles(
   lab: { readonly directory: string; readonly hosts: readonly HostRecord[] },
   key: ClientKey,

@@ -5,7 +5,10 @@ import { keepShown, readRecordings } from "./recordings-file";
 
 const committed = "docs/engines.md";
 
-/** Saves the results that concern an engine. `tools/setup/run-tests.ts` checks those of all its stages against the committed page. */
+/**
+ * Saves the results of engine tests. `test/setup/run-tests.ts` checks the results of all stages against the coverage
+ * table in docs/engines.md.
+ */
 export class DepthReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
     const tests = modules.flatMap((module) =>
@@ -20,7 +23,8 @@ export class DepthReporter implements Reporter {
     if (tests.some(({ kind }) => kind === "live"))
       console.log(`live scenarios: ${live("passed")} passed, ${live("failed")} failed, ${live("skipped")} not run`);
     if (process.env.EVENKEEL_KEEP_SHOWN === "true") keepShown(tests);
-    // Brings the page up to what this run showed: `EVENKEEL_DEPTH=write npx vitest run test/unit/tools/depth test/live/etcd.test.ts`.
+    // Updates docs/engines.md with the results of this run: `EVENKEEL_DEPTH=write npx vitest run test/setup/depth
+    // test/live/etcd.test.ts`.
     if (process.env.EVENKEEL_DEPTH === "write") {
       const depths = depthOf(readRecordings(), tests);
       writeFileSync(committed, depthPage(mergedWith(readFileSync(committed, "utf8"), depths, tests)));

@@ -1,7 +1,8 @@
 /**
- * What the tests of a run show of every engine. Titles of tests say what they show:
- *   live: <engine> / <A to H, a recovery, or a fault>: <sentence>       on real servers of the lab
- *   recorded: <engine> / <A to H, a recovery, or a fault>: <sentence>   on recordings of real servers
+ * How thoroughly an engine feature is tested. Test titles declare what they cover, either on real lab servers or on
+ * recordings of real servers:
+ * live: <engine> / <A to H, a recovery, or a fault>: <description>
+ * recorded: <engine> / <A to H, a recovery, or a fault>: <description>
  */
 export type Depth = "shown live" | "recorded only" | "not yet";
 
@@ -15,9 +16,9 @@ export interface ShownTest {
 
 export interface EngineRecordings {
   readonly engine: string;
-  /** Without the engine's name. */
+  /** The engine's recovery IDs, without the engine prefix. */
   readonly recoveries: readonly string[];
-  /** Rows of which a recorded case exists. */
+  /** The table rows for which a recorded case exists. */
   readonly recorded: ReadonlySet<string>;
 }
 
@@ -42,7 +43,7 @@ export const abilities: Readonly<Record<string, string>> = {
   H: "cache and concurrency",
 };
 
-/** Every engine is asked how it meets these; titles may name more. */
+/** The faults that have a row in every engine's coverage table. Test titles may add more. */
 export const faults = [
   "leader-killed",
   "leader-hung",
@@ -53,14 +54,17 @@ export const faults = [
   "restart-storm",
 ] as const;
 
-/** All their members are alike, so there is no leader to lose: they are asked the same of any node. */
+/** Engines without a leader. Their leader faults apply to any node instead. */
 const leaderless = new Set(["cassandra"]);
 
 function faultsOf(engine: string): readonly string[] {
   return leaderless.has(engine) ? faults.map((fault) => fault.replace("leader-", "node-")) : faults;
 }
 
-/** Null for a title that shows nothing of an engine; an error for one that tries to and does not keep to the form. */
+/**
+ * Parses a test title. Returns null if it has no `live:` or `recorded:` prefix, and throws if it has the prefix but is
+ * malformed.
+ */
 export function parseTitle(title: string, state: ShownTest["state"]): ShownTest | null {
   if (!/^(live|recorded):/.test(title)) return null;
   const [, kind, engine, row, sentence] = /^(live|recorded): ([a-z-]+) \/ ([A-H]|[a-z0-9-]+): (.+)$/.exec(title) ?? [];
@@ -69,7 +73,7 @@ export function parseTitle(title: string, state: ShownTest["state"]): ShownTest 
   return { kind: kind === "live" ? "live" : "recorded", engine, row, sentence, state };
 }
 
-/** Pure. A row is shown only where every test of it that ran has passed. */
+/** Computes the coverage table of each engine. Tests cover a row only if all of its tests that ran have passed. */
 export function depthOf(engines: readonly EngineRecordings[], tests: readonly ShownTest[]): readonly EngineDepth[] {
   return engines.map(({ engine, recoveries, recorded }) => {
     const own = tests.filter((test) => test.engine === engine);
@@ -96,7 +100,7 @@ function sentencesOf(tests: readonly ShownTest[]): readonly string[] {
   return [...new Set(tests.map(({ sentence }) => sentence))];
 }
 
-/** The page, as it is committed. */
+/** Renders the coverage tables as the Markdown of docs/engines.md. */
 export function depthPage(depths: readonly EngineDepth[]): string {
   const parts = depths.map(({ engine, rows }) => {
     const lines = rows.map(({ row, depth, shownBy }) => `| ${nameOf(row)} | ${depth} | ${shownBy.join("; ")} |`);
@@ -116,7 +120,7 @@ function nameOf(row: string): string {
   return ability === undefined ? row : `${row} ${ability}`;
 }
 
-/** The depths a committed page promises, by `<engine> / <row>`. */
+/** Returns the coverage levels that the committed page claims, keyed by `<engine> / <row>`. */
 export function promisesOf(page: string): ReadonlyMap<string, Depth> {
   return new Map([...rowsOf(page)].map(([key, { depth }]) => [key, depth]));
 }
@@ -133,7 +137,10 @@ function rowsOf(page: string): ReadonlyMap<string, DepthRow> {
   return rows;
 }
 
-/** What a run of some of the tests shows, beside what the committed page says of rows that none of them was about. */
+/**
+ * Merges the results of a partial run with the committed page. Rows that the run did not test keep their committed
+ * values.
+ */
 export function mergedWith(
   page: string,
   depths: readonly EngineDepth[],
@@ -155,7 +162,7 @@ export function mergedWith(
     const placeOf = ({ row }: DepthRow): number =>
       (order.indexOf(`${one.engine} / ${row}`) + order.length) % order.length;
     const leftOut = new Set(tests.map(({ engine, row }) => `${engine} / ${row}`).filter((key) => !ran.has(key)));
-    // A scenario that this run left out tells nothing of a row that the page does not have yet.
+    // Do not add a new row to the page if all its scenarios were skipped in this run.
     const told = rows.filter(({ row, depth }) => {
       const key = `${one.engine} / ${row}`;
       return depth !== "not yet" || committed.has(key) || !leftOut.has(key);
@@ -167,7 +174,10 @@ export function mergedWith(
 
 const rank: Readonly<Record<Depth, number>> = { "not yet": 0, "recorded only": 1, "shown live": 2 };
 
-/** The page's claims that a run contradicts. A row whose scenarios were all left out keeps its claim as long as one of them exists. */
+/**
+ * Lists the page's coverage claims that a run contradicts. A row whose scenarios were all skipped keeps its claim as
+ * long as one of them exists.
+ */
 export function brokenPromises(
   page: string,
   depths: readonly EngineDepth[],

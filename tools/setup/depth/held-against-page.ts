@@ -8,8 +8,9 @@ const committed = "docs/engines.md";
 const written = "artifacts/engines.md";
 
 /**
- * Returns the claims of the committed page that this run contradicts, and writes an updated page. `labTitles` are the titles of all lab
- * tests, whether or not they ran; without them the claims about the lab are not checked. Likewise for the unit tests and the recordings.
+ * Returns the coverage claims in docs/engines.md that this run contradicts, and writes an updated page to artifacts/.
+ * `labTitles` holds the titles of all lab tests, whether or not they ran; if it is empty, live coverage is not checked.
+ * Recorded coverage is checked only if `hasUnitTests` is set.
  */
 export function checkEnginesPage(labTitles: readonly string[], hasUnitTests: boolean): readonly string[] {
   const tests = [...readShown(), ...labTitles.flatMap((title) => parseTitle(title, "skipped") ?? [])];

@@ -2,9 +2,9 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import type { EngineRecordings, ShownTest } from "./depth-table";
 
-/** Written by a test, which may load the engines; a reporter may not. */
+/** A test writes this file, because tests can load the engines and reporters cannot. */
 const recordings = "artifacts/recordings.json";
-/** What each part of a whole run showed, a file a part. */
+/** The directory of engine test results, with one file for each stage of a run. */
 const shown = "artifacts/shown";
 
 export function writeRecordings(all: readonly EngineRecordings[]): void {
@@ -19,7 +19,7 @@ export function readRecordings(): readonly EngineRecordings[] {
   return read.map((one) => ({ ...one, recorded: new Set(one.recorded) }));
 }
 
-/** Before the first part of a whole run. */
+/** Deletes saved results. Called before the first stage of a run. */
 export function forgetShown(): void {
   rmSync(shown, { recursive: true, force: true });
   mkdirSync(shown, { recursive: true });
@@ -29,7 +29,7 @@ export function keepShown(tests: readonly ShownTest[]): void {
   writeFileSync(join(shown, `${process.pid}.json`), JSON.stringify(tests));
 }
 
-/** All parts together; a part that ended before it wrote anything showed nothing. */
+/** Reads the results of all stages. A stage that exited before saving contributes no results. */
 export function readShown(): readonly ShownTest[] {
   return readdirSync(shown).flatMap((name) => JSON.parse(readFileSync(join(shown, name), "utf8")) as ShownTest[]);
 }

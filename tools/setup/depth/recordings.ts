@@ -2,7 +2,10 @@ import { casesOf, readExpected } from "../../record/case";
 import type { Judged } from "../../record/judged";
 import type { EngineRecordings } from "./depth-table";
 
-/** What the recorded cases of an engine cover: cases named for a fault, recoveries offered in one, and what every judged case tells. */
+/**
+ * Returns the table rows that an engine's recorded cases cover: faults with a case of the same name, recoveries offered
+ * in a case, and capabilities that appear in a case's expected assessment.
+ */
 export function recordingsOf(engine: string, actions: readonly string[]): EngineRecordings {
   const recorded = new Set<string>();
   for (const name of casesOf(engine)) {

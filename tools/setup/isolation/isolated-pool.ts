@@ -37,7 +37,7 @@ class IsolatedWorker implements PoolWorker {
   async stop(): Promise<void> {
     const child = this.#child;
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    // Vitest has finished with the worker, and a lab ends when the process that started it dies.
+    // SIGKILL is safe here: Vitest has finished with the worker, and a lab stops when the process that started it dies.
     child.kill("SIGKILL");
     await once(child, "exit");
   }

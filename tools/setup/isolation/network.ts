@@ -9,6 +9,7 @@ export function isolateNetwork(command: readonly [string, ...string[]]): readonl
 }
 
 function canIsolate(): boolean {
-  // Without root on Linux no lab starts. EVENKEEL_SITE selects a running lab, which is attached to the caller's namespace.
+  // A lab can start only as root on Linux. EVENKEEL_SITE selects a running lab, which is reachable only from the
+  // caller's namespace.
   return process.platform === "linux" && process.getuid?.() === 0 && (process.env.EVENKEEL_SITE ?? "") === "";
 }

@@ -1,15 +1,21 @@
 import { getFileStem, parseSubject, type Scenario } from "./scenario";
 
-/** Core in every engine's main file. Discovery (A) comes first there, and the later scenarios use the cluster that it found. */
+/**
+ * Coverage rows whose scenarios run on every commit for every engine. Discovery (row A) comes first in each engine's
+ * main test file, and later scenarios use the cluster that it found.
+ */
 const commonRows = ["A", "B", "leader-killed", "node-killed", "member-killed", "split-view"];
 
-/** A leader that only seems to be down must not be replaced, and one that comes back must not lead next to its successor. */
+/**
+ * Split-brain scenarios: a leader that only appears to be down must not be replaced, and a returning leader must not
+ * run alongside its successor.
+ */
 const leaderRows = ["leader-hung", "leader-slow", "leader-unseen", "leader-alone", "leader-restarts"];
 
 /**
- * The scenarios that CI runs on every commit, by file under test/live and by row: the main recovery, and those that guard against two
- * leaders or lost writes. A scenario can also be tagged: `it("…", { tags: ["core"] }, …)`. It must pass when only the core scenarios of
- * its file run.
+ * The scenarios that CI runs on every commit, by file under test/live and by coverage row: the main recovery, and those
+ * that guard against two leaders or lost writes. A scenario can also be tagged: `it("…", { tags: ["core"] }, …)`. A
+ * core scenario must pass when only the core scenarios of its file run.
  */
 export const coreRows: Readonly<Record<string, readonly string[]>> = {
   postgresql: [
@@ -35,7 +41,7 @@ export const coreRows: Readonly<Record<string, readonly string[]>> = {
 };
 
 export function isCore(scenario: Scenario, engines: readonly string[]): boolean {
-  // The tests of the lab itself and of practice mode belong to the server and app suites, which CI runs whole.
+  // Tests of the lab itself and of practice mode belong to the server and app suites, which CI always runs in full.
   if (!scenario.file.startsWith("test/live/") || scenario.tags.includes("core")) return true;
   const stem = getFileStem(scenario.file);
   const row = parseSubject(scenario)?.row;
@@ -43,7 +49,10 @@ export function isCore(scenario: Scenario, engines: readonly string[]): boolean 
   return (engines.includes(stem) && commonRows.includes(row)) || (coreRows[stem]?.includes(row) ?? false);
 }
 
-/** Entries above that match no scenario, and engines without a core scenario. A rename must not take a scenario out of CI unnoticed. */
+/**
+ * Lists entries of `coreRows` that match no scenario, and engines without a core scenario, so that a rename cannot
+ * silently remove a scenario from CI.
+ */
 export function findStaleCoreRows(scenarios: readonly Scenario[], engines: readonly string[]): readonly string[] {
   const existing = new Set(scenarios.map((one) => `${one.file} ${parseSubject(one)?.row ?? ""}`));
   const required = [

@@ -1,18 +1,18 @@
 import type { Stage } from "./stages";
 
-/** The result of a stage, or of several together. */
+/** The test results of one stage, or the sum of several stages. */
 export interface Outcome {
   readonly passed: number;
   readonly failed: number;
   readonly skipped: number;
-  /** Repeated above the closing line: failures, and tests that needed a second attempt. */
+  /** Lines repeated above the summary line: failures, and tests that passed only on retry. */
   readonly notes: readonly string[];
   readonly durations: readonly string[];
 }
 
 const empty: Outcome = { passed: 0, failed: 0, skipped: 0, notes: [], durations: [] };
 
-/** A reporter's line about one test, and the indented error below it. */
+/** Matches a reporter's line about one test, along with the indented error below it. */
 const notePattern = /^(?:failed|skipped|passed at the second attempt): .*(?:\n {2}.*)*/gm;
 
 export function evaluateStage(stage: Stage, exitCode: number | null, output: string): Outcome {
@@ -54,7 +54,7 @@ export function addOutcomes(outcomes: readonly Outcome[]): Outcome {
   );
 }
 
-/** CI installs everything, so a test that is skipped there has failed. */
+/** Counts skipped tests as failures. CI installs every prerequisite, so no test should be skipped there. */
 export function failSkipped(outcome: Outcome): Outcome {
   return { ...outcome, failed: outcome.failed + outcome.skipped, skipped: 0 };
 }

@@ -1,4 +1,4 @@
-// Turns a tier and its options into the phases to run.
+// The phases to run for a test tier and its options.
 import { whatIsMissing } from "../../lab/embedded/embedded-cluster";
 import { systemSshd } from "../../lab/sshd";
 import { findLabSpecs } from "../test-files";
@@ -12,10 +12,12 @@ import * as stages from "./stages";
 
 export interface Plan {
   readonly phases: readonly stages.Phase[];
-  /** Every lab test and the selected ones. Both are empty in `npm test`, which does not load them. */
+  /**
+   * All lab tests, followed by the selected ones. Both lists are empty in `npm test`, which does not load lab tests.
+   */
   readonly all: readonly Scenario[];
   readonly selected: readonly Scenario[];
-  /** Printed before and after the run. */
+  /** Summary lines that are printed before and after the run. */
   readonly summary: readonly string[];
   /** Results that are known before anything runs. */
   readonly outcomes: readonly Outcome[];
@@ -64,7 +66,7 @@ export async function planAll(): Promise<Plan> {
   return { ...first, phases: [...first.phases, ...arrangeSuites(all, all)], all, selected: all };
 }
 
-/** What CI runs after `npm test`. */
+/** Plans the stages that CI runs after `npm test`. */
 export async function planCi(request: CiRequest, engines: readonly string[]): Promise<Plan> {
   const all = await listScenarios();
   const { scenarios, hasLongRuns, summary } = selectForCi(all, engines, request);
@@ -81,7 +83,10 @@ export async function planCi(request: CiRequest, engines: readonly string[]): Pr
   };
 }
 
-/** Only one lane starts labs, two at a time. The light clusters mostly wait for their timers, so the server and app suites run next to them. */
+/**
+ * Arranges the suites in parallel lanes. Only one lane starts labs, two at a time. Lightweight clusters mostly wait on
+ * timers, so the server and app suites run alongside them.
+ */
 function arrangeSuites(selected: readonly Scenario[], all: readonly Scenario[]): readonly stages.Phase[] {
   return [
     [
@@ -92,7 +97,7 @@ function arrangeSuites(selected: readonly Scenario[], all: readonly Scenario[]):
   ];
 }
 
-/** Keeps the named stages. */
+/** Reduces a plan to the named stages. */
 export function narrowPlan(plan: Plan, names: readonly string[]): Plan {
   const known = plan.phases.flat(2).map(({ name }) => name);
   const unknown = names.find((name) => !known.includes(name));

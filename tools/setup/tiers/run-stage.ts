@@ -7,7 +7,7 @@ import { isolateNetwork } from "../isolation/network";
 import { evaluateStage, type Outcome } from "./outcome";
 import type { Stage } from "./stages";
 
-/** Runs a stage and prints its output as it comes, each line after `prefix`. */
+/** Runs a stage and streams its output, prefixing each line with `prefix`. */
 export async function runStage(stage: Stage, prefix: string): Promise<Outcome> {
   console.log(`\n== ${stage.name}`);
   const startedAt = Date.now();

@@ -5,7 +5,7 @@ export interface Scenario {
   /** Path from the repository root. */
   readonly file: string;
   readonly title: string;
-  /** The titles of its suites and its own, joined by spaces as `vitest -t` sees them. */
+  /** The titles of the enclosing suites and of the test, joined by spaces as `vitest -t` matches them. */
   readonly fullName: string;
   readonly tags: readonly string[];
 }
@@ -21,7 +21,10 @@ export function getFileStem(file: string): string {
   return file.replace(/^.*\//, "").replace(/\.test\.ts$/, "");
 }
 
-/** JVM clusters keep two CPUs busy, so that the deadlines of other suites would not hold next to them. */
+/**
+ * Returns whether a file tests a JVM cluster. These keep two CPUs busy, so other suites running alongside them would
+ * time out.
+ */
 export function isHeavy(file: string): boolean {
   return /hdfs|yarn|hadoop|kafka|cassandra|by-rack/.test(getFileStem(file));
 }
@@ -29,7 +32,7 @@ export function isHeavy(file: string): boolean {
 /** Whether `npm run test:lab ENGINE` runs a scenario: by its file's name, by its title, or else by the names of its suites. */
 export function concernsEngine(scenario: Scenario, engine: string): boolean {
   const stem = getFileStem(scenario.file);
-  // A file that is named after the engine runs whole, because its scenarios may share one cluster.
+  // A file named after the engine runs in full, because its scenarios may share one cluster.
   if (stem === engine || stem.startsWith(`${engine}-`)) return true;
   const subject = parseSubject(scenario);
   if (subject !== null && subject.engine === engine) return true;
@@ -39,7 +42,7 @@ export function concernsEngine(scenario: Scenario, engine: string): boolean {
   return scenario.file.startsWith("test/live/") && (stem.split("-")[0] === family || name.includes(engine));
 }
 
-/** The name that `vitest -t` matches. */
+/** Returns the full test name that `vitest -t` matches. */
 export function joinTitles({ parent, name }: TestCase | TestSuite): string {
   return parent.type === "module" ? name : `${joinTitles(parent)} ${name}`;
 }

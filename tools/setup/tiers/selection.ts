@@ -1,11 +1,11 @@
-// Decides which lab scenarios a run includes.
+// The options that determine which lab scenarios a CI run includes.
 import { isCore } from "./core-scenarios";
 import type { Scenario } from "./scenario";
 import { chooseShare, divideIntoShares, longRuns } from "./shares";
 
 export interface CiRequest {
   readonly commit: string;
-  /** Overrides the share that the commit would run. */
+  /** Overrides the share (test shard) that the commit hash would select. */
   readonly share?: number | undefined;
   readonly only?: "core" | "share" | undefined;
 }
@@ -13,7 +13,7 @@ export interface CiRequest {
 export interface CiSelection {
   readonly scenarios: readonly Scenario[];
   readonly hasLongRuns: boolean;
-  /** What runs and what is left out, for the log. */
+  /** Log lines that describe which tests run and which are omitted. */
   readonly summary: readonly string[];
 }
 

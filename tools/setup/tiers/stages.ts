@@ -1,20 +1,26 @@
-// The commands that each tier runs, and which of them run at the same time.
+// One command in a test run, such as the type check or a test suite.
 import { isHeavy, type Scenario } from "./scenario";
 
 export interface Stage {
   readonly name: string;
-  /** The first word is a program in node_modules/.bin. */
+  /** The command line. Its first element is a program in node_modules/.bin. */
   readonly command: readonly [string, ...string[]];
   readonly environment?: Readonly<Record<string, string>>;
-  /** The command ends with `N passed, N failed, N skipped`. Otherwise the stage counts as one test, decided by its exit code. */
+  /**
+   * Set if the command's output ends with `N passed, N failed, N skipped`. Otherwise the stage counts as one test,
+   * decided by its exit code.
+   */
   readonly countsTests?: true;
   /** The stage fails if it reports fewer tests than this. */
   readonly expectedTests?: number;
-  /** Playwright files that start a lab. The runner isolates their network; for Vitest its pool does. */
+  /**
+   * Playwright files that start a lab. The test runner isolates their network; for Vitest files, the worker pool does
+   * that.
+   */
   readonly labSpecs?: readonly string[];
 }
 
-/** Phases run in order. The lanes of a phase run at the same time, and the stages of a lane in order. */
+/** A list of parallel lanes, each of which runs its stages in sequence. Phases run one after another. */
 export type Phase = readonly (readonly Stage[])[];
 
 export const build: Stage = { name: "build", command: ["electron-vite", "build"] };
@@ -35,7 +41,7 @@ export const mainJob: Stage = {
   countsTests: true,
 };
 
-/** For a machine on which no window can open. */
+/** The end-to-end failover test for machines that cannot open a window. */
 export const mainJobWithoutWindow: Stage = {
   name: "main-job",
   command: ["vitest", "run", "test/integration/core/main-job.test.ts"],
@@ -48,7 +54,7 @@ export const servers: Stage = {
   countsTests: true,
 };
 
-/** Without the main job, which is a stage of its own. */
+/** The app tests, except the end-to-end failover test, which is a separate stage. */
 export const app: Stage = {
   name: "app",
   command: ["playwright", "test", "--project", "app", "--grep-invert", "(^| )main-job\\.spec\\.ts"],
@@ -59,7 +65,7 @@ export function defineAppLab(labSpecs: readonly string[]): Stage {
   return { name: "app-lab", command: ["playwright", "test", "--project", "app-lab"], countsTests: true, labSpecs };
 }
 
-/** Returns no stage if none of the selected scenarios is of this kind. */
+/** Returns the stage that runs the selected light or heavy lab scenarios, or an empty list if there are none. */
 export function defineLab(
   name: "lab" | "heavy-lab",
   selected: readonly Scenario[],

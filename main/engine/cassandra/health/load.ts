@@ -3,16 +3,19 @@ import { ofEachMember } from "../../shared/member-rule";
 import { pausedShare } from "../jvm";
 import type { CassandraSnapshot, Node } from "../snapshot";
 
-/** So many tasks wait for each that may run at once. */
+/** The number of pending tasks per thread above which a thread pool is reported as backlogged. */
 const waitingPerThread = 15;
 const mostPendingCompactions = 100;
-/** Above where CMS and G1 begin to collect as Cassandra sets them, so that they would never rest. */
+/**
+ * This heap usage is above the point at which CMS and G1 start collecting with Cassandra's settings, so garbage
+ * collection would run continuously.
+ */
 const fullHeapShare = 0.85;
 const pausedShares = { watch: 0.1, degraded: 0.3 };
 
 type Evident = "inbound" | "jvm";
 const each = ofEachMember<Evident, Node & Pick<Node["readings"], Evident>, CassandraSnapshot>(
-  // What the JVM told is kept for a while, also beyond its end.
+  // Skip stopped nodes, because JVM readings stay cached for a while after the process exits.
   ({ nodes }) =>
     nodes
       .filter(({ standing }) => standing.kind !== "stopped")
@@ -20,14 +23,14 @@ const each = ofEachMember<Evident, Node & Pick<Node["readings"], Evident>, Cassa
   "jvm",
 );
 
-/** A node has more to do than it gets done. */
+/** Health rules that detect an overloaded node. */
 export const loadRules: readonly HealthRule<CassandraSnapshot>[] = [
   each("cassandra/MessagesDropped", "watch", (node, { places }) => {
     const { inbound, outbound } = node.readings;
     const before = node.previous;
     if (inbound.kind !== "value" || outbound.kind !== "value") return null;
     if (before?.inbound.kind !== "value" || before.outbound.kind !== "value") return null;
-    // What is meant for a node that is down is kept as hints, and no fault of this one.
+    // Messages to a down node are stored as hints and do not indicate a problem on the sender.
     const isUp = (address: string): boolean => places.find(({ told }) => told.address === address)?.state === "up";
     const grown = (
       now: readonly { address: string; count: number }[],

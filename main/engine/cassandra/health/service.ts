@@ -2,7 +2,10 @@ import type { Detection, HealthRule } from "../../engine";
 import { isLoopback } from "../../shared/loopback";
 import { isProvenAway, isServing, servedKeyspaces, type CassandraSnapshot, type Node, type Spread } from "../snapshot";
 
-/** The node runs, but reports that the replicas of `system_auth` are unavailable. That says nothing about the password. */
+/**
+ * Returns true if the node is running but reports that the replicas of `system_auth` are unavailable. This error does
+ * not mean that the password is wrong.
+ */
 function lacksAuthReplicas({ local }: Node): boolean {
   return (
     local.kind !== "value" &&
@@ -10,13 +13,13 @@ function lacksAuthReplicas({ local }: Node): boolean {
   );
 }
 
-/** Every node that could be asked refuses the login because its replicas are down. */
+/** Returns true if every reachable node rejects the login because the replicas of `system_auth` are down. */
 export function areLoginsUnavailable({ nodes }: CassandraSnapshot): boolean {
   const asked = nodes.filter((node) => !isProvenAway(node) && node.standing.kind !== "unseen");
   return asked.length > 0 && asked.every(lacksAuthReplicas);
 }
 
-/** The data centres in which a keyspace wants replicas and the ring has no node. */
+/** Lists the data centres that appear in a keyspace's replication settings but have no node in the ring. */
 export function listUnknownDataCentres({ places }: CassandraSnapshot, { replication }: Spread): readonly string[] {
   if (replication.kind !== "by-data-centre" || places.length === 0) return [];
   return [...replication.copies].flatMap(([name, copies]) =>
@@ -79,7 +82,7 @@ export const serviceRules: readonly HealthRule<CassandraSnapshot>[] = [
       ),
   },
   {
-    // Drivers take the list of nodes from whichever node they connect to.
+    // A stale peer entry matters because drivers get the list of nodes from whichever node they connect to.
     code: "cassandra/StalePeer",
     level: "watch",
     find: ({ nodes, places }) => {

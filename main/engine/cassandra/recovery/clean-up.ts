@@ -6,12 +6,15 @@ import { checks, holds, nodetoolObjections } from "./judges";
 import { buildNodetoolCommand } from "./nodetool";
 import { leftOut, nodesInRing } from "./whole-ring";
 
-/** The only target there is: the whole ring. */
+/** The only target of a cleanup is the whole ring. */
 const everyone = "all";
-/** It reads every file once, at the speed that compactions may have. */
+/** A cleanup reads every SSTable once and is throttled to the compaction throughput. */
 const cleanUpMs = 24 * 3_600_000;
 
-/** After nodes were added the others go on keeping what is no longer theirs; this frees it, one node after the other. */
+/**
+ * Runs `nodetool cleanup` on one node at a time, to remove the data that nodes no longer own after new nodes were
+ * added.
+ */
 export const cleanUp: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/clean-up",
   risk: "R2",
@@ -39,7 +42,8 @@ export const cleanUp: RecoveryAction<CassandraSnapshot> = {
       steps,
       warnings: [sentence("cassandra/warning.clean-up"), ...leftOut(snapshot)],
       assumptions: layout("cassandra", snapshot.nodes),
-      // Each step was shown before the next was sent; what the first nodes logged may be gone from their logs when the last one is done.
+      // The goal checks only the last step. Each earlier step was already verified, and its log lines may have been
+      // rotated away by the end.
       goal: steps.at(-1)?.postconditions ?? [],
       objections: nodesInRing(snapshot).flatMap(({ readings: { cleanups } }) =>
         cleanups.kind === "value" ? [] : [cleanups.reason],
@@ -62,7 +66,7 @@ function cleanUpStep(target: Node, newestTableAt: number): Step {
     effect: { kind: "run", command: buildNodetoolCommand(target, "cleanup") },
     changes: true,
     deadlineMs: cleanUpMs,
-    // Rows that are on their way to a new owner must not be taken from the old one.
+    // Require a stable ring, so that rows being streamed to a new owner are not removed from the old owner.
     preconditions: [holds.allUp()],
     postconditions: [holds.cleaned({ member, after, newestTableAt })],
     undo: { kind: "none", reason: sentence("cassandra/no-undo.cleaned", { member }) },

@@ -2,7 +2,10 @@ import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { CassandraSnapshot } from "../snapshot";
 import type { Stream } from "../streams";
 
-/** `what`, with how far the copying is that it waits for; a node that joins tells nothing itself, so whichever side tells more counts. */
+/**
+ * Returns a message with the streaming progress, or `what` if nothing is streaming. Uses the larger of the senders' and
+ * receivers' totals, because a joining node cannot be queried.
+ */
 export function whileCopying({ nodes }: CassandraSnapshot, what: Sentence): Sentence {
   const open = nodes.flatMap(({ readings: { streams } }) =>
     streams.kind === "value" ? streams.value.filter(({ isOver }) => !isOver) : [],

@@ -7,7 +7,9 @@ import { copyMs, identityOf, keyspacesTooWide, leavingPreview } from "./leaving"
 import { buildNodetoolCommand } from "./nodetool";
 import { nodeSteps } from "./steps";
 
-/** Has a living node hand its rows to the others and leave the ring, and stops it then. */
+/**
+ * Decommissions a live node, which streams its data to the other nodes and leaves the ring, and then stops the node.
+ */
 export const decommissionNode: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/decommission-node",
   risk: "R2",
@@ -65,7 +67,9 @@ function leaveStep(place: Place, target: Node): Step {
   };
 }
 
-/** It has given everything away and takes no requests any more, but its process goes on. */
+/**
+ * Stops the process, which keeps running after the decommission although it no longer holds data or serves requests.
+ */
 function stopStep(place: Place, node: Node): Step {
   const { takesBack: _, ...stop } = nodeSteps.stop(node, [holds.left(identityOf(place))]);
   return { ...stop, undo: { kind: "none", reason: sentence("cassandra/no-undo.left", { member: node.member }) } };

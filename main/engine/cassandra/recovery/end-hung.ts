@@ -4,7 +4,7 @@ import { keepDown } from "../../shared/keep-down";
 import { hungPid, layout, nothingToDo } from "../../shared/member-process";
 import { nodeIn, type CassandraSnapshot } from "../snapshot";
 
-/** Ends a node that hangs and leaves it stopped, so that clients and the other nodes give it up at once. */
+/** Kills a hung node and leaves it stopped, so that clients and other nodes stop waiting for it immediately. */
 export const endHungNode: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/end-hung-node",
   risk: "R2",

@@ -9,16 +9,16 @@ import { ringChecks } from "./ring-checks";
 import { sparingAtChosen, sparingOf, sparingText, type Sparing } from "./sparing";
 import { whileRingChanges } from "./whole-ring";
 
-/** A repair that is to be newer than those known before. */
+/** The parameters of the condition that a new repair has completed. */
 interface OfRepair extends OfMember {
   readonly keyspace: string;
-  /** When the newest one before it began, on the node's clock; 0 where there was none. */
+  /** The start time of the latest earlier repair, by the node's clock, or 0 if there was none. */
   readonly after: number;
-  /** As Cassandra writes them, with spaces between. */
+  /** The token subranges in Cassandra's notation, separated by spaces. */
   readonly subranges: string;
 }
 
-/** What the recoveries of Cassandra ask of its nodes. */
+/** The preconditions and postconditions used by Cassandra's recovery actions. */
 export const {
   holds,
   checks,
@@ -27,17 +27,17 @@ export const {
   ...processChecks("cassandra", nodeIn),
   ...ringChecks,
   othersUp: (now, facts: OfMember): Sentence | null => ringChecks.othersUp(now, facts) ?? checkGossipRead(now),
-  /** All that can be shown of a started node while gossip cannot be read. */
+  /** Passes when the node responds to CQL. Nothing more can be verified for a started node if gossip cannot be read. */
   answers: (now, { member }: OfMember) =>
     nodeIn(now, member)?.standing.kind === "normal" ? null : sentence("cassandra/does-not-serve", { member }),
-  /** Started; it serves only once it has joined. */
+  /** Passes when the process is running. The node serves requests only after it has joined the ring. */
   runs: (now, { member }: OfMember) => {
     const liveness = nodeIn(now, member)?.liveness;
     return liveness?.kind === "value" && liveness.value.kind === "running"
       ? null
       : sentence("cassandra/does-not-run", { member });
   },
-  /** It takes requests, and every other node that does hears it. */
+  /** Passes when the node accepts requests and every other serving node sees it as up. */
   serves: (now, { member }: OfMember) => {
     const [node, place] = [nodeIn(now, member), placeIn(now, member)];
     if (node?.standing.kind !== "normal" || place === null) return sentence("cassandra/does-not-serve", { member });
@@ -46,7 +46,10 @@ export const {
       ? null
       : sentence("cassandra/not-heard-yet", { member, by: deaf.map((one) => one.member).join(", ") });
   },
-  /** No row is refused at the level of a majority while it is away, or loses its last live copy, unless it does whenever any node is. */
+  /**
+   * Passes if, without this node, all rows stay available at quorum and keep a live replica. Ignores keyspaces that
+   * cannot tolerate the loss of any node.
+   */
   rowsWithout: (now, { member }: OfMember) =>
     refusedWithout(
       now,
@@ -55,7 +58,10 @@ export const {
     ),
   levelWithout: (now, { member, level }: OfMember & { readonly level: string }) =>
     refusedWithout(now, member, sparingAtChosen(now, level)),
-  /** Whatever these nodes are doing, all others serve and hear each other, and are enough for every row at this level. */
+  /**
+   * Passes if all nodes outside this rack are serving, see each other as up, and can serve every row at the given
+   * consistency level.
+   */
   rackSpared: (now, { members, level }: { readonly members: string; readonly level: string }): Sentence | null => {
     const own = members.split(", ");
     const isOwn = (node: OfMember | null | undefined): boolean => own.includes(node?.member ?? "");
@@ -93,7 +99,10 @@ export const {
   },
 });
 
-/** A node that answers CQL may be cut off or out of gossip, so without gossip no node can be counted as a live replica. */
+/**
+ * Fails if gossip cannot be read from a serving node. A node that responds to CQL may still be partitioned or have
+ * gossip disabled, so it cannot be counted as a live replica without gossip.
+ */
 export function checkGossipRead({ nodes }: CassandraSnapshot): Sentence | null {
   const unread = nodes
     .filter(isServing)
@@ -105,7 +114,7 @@ export function checkGossipRead({ nodes }: CassandraSnapshot): Sentence | null {
 
 function refusedWithout(now: CassandraSnapshot, member: string, levels: readonly Sparing[]): Sentence | null {
   if (now.ring === null) return sentence("cassandra/no-ring");
-  // Cassandra has some of its own, so none means that they were not read.
+  // Cassandra always has system keyspaces, so an empty list means that the keyspaces could not be read.
   if (now.keyspaces.length === 0) return sentence("cassandra/table.keyspaces.empty");
   const refused = levels.filter((one) => one.refusesWithout(member));
   return refused.length === 0
@@ -113,7 +122,7 @@ function refusedWithout(now: CassandraSnapshot, member: string, levels: readonly
     : sentence("cassandra/rows-at-risk", { member, keyspaces: sparingText(refused) });
 }
 
-/** Why a node can be neither drained nor repaired by button. */
+/** Returns a blocker for each of the given members that has no nodetool path configured. */
 export function nodetoolObjections(now: CassandraSnapshot, members: readonly string[]): readonly Sentence[] {
   return members.flatMap((member) =>
     (nodeIn(now, member)?.site.settings.nodetool ?? "") === "" ? [sentence("cassandra/no-nodetool", { member })] : [],

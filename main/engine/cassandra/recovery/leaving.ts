@@ -4,12 +4,14 @@ import { copiesOf } from "../ring";
 import { servedKeyspaces, type CassandraSnapshot, type Place, type Spread } from "../snapshot";
 import type { OfPlace } from "./ring-checks";
 
-/** Full disks take days to copy. */
+/** Streaming a full disk can take days. */
 export const copyMs = 7 * 24 * 3_600_000;
 
 export const identityOf = ({ name, told }: Place): OfPlace => ({ member: name, hostId: told.hostId });
 
-/** Keyspaces, Cassandra's own among them, for whose copies there would be too few nodes left. */
+/**
+ * Lists the keyspaces, including system keyspaces, that would have fewer nodes than replicas after this node leaves.
+ */
 export function keyspacesTooWide(snapshot: CassandraSnapshot, { told }: Place): readonly Spread[] {
   const { places, keyspaces } = snapshot;
   const inCentre = places.filter((one) => one.told.dataCentre === told.dataCentre).length;
@@ -20,7 +22,7 @@ export function keyspacesTooWide(snapshot: CassandraSnapshot, { told }: Place): 
   );
 }
 
-/** A warning of keyspaces without a second copy: Cassandra goes on without what the dead node kept of them. */
+/** Warns about keyspaces with a single replica, because the dead node's part of their data is lost. */
 export function rowsLost(snapshot: CassandraSnapshot, member: string): readonly Sentence[] {
   const keyspaces = servedKeyspaces(snapshot)
     .filter(({ replication }) => copiesOf(replication) === 1)
@@ -29,7 +31,10 @@ export function rowsLost(snapshot: CassandraSnapshot, member: string): readonly 
   return keyspaces === "" ? [] : [sentence("cassandra/warning.rows-lost", { member, keyspaces })];
 }
 
-/** What is known beforehand of a node that leaves the ring: how much is copied, to whom, what may fail no more, and who has no room for it. */
+/**
+ * Previews a node leaving the ring: how much data is streamed and to which nodes, how fault tolerance drops, and which
+ * receivers lack disk space.
+ */
 export function leavingPreview(
   snapshot: CassandraSnapshot,
   place: Place,
@@ -54,13 +59,13 @@ function copiedText({ rangeCount: ranges, bytes, receivers: [most] }: Moves, mem
     : sentence("cassandra/warning.copies", { ranges, bytes, most: most.name, mostBytes: most.bytes });
 }
 
-/** Of the disk with a node's tables; null where it was not read. */
+/** Returns the free space on the node's data disk, or null if it was not read. */
 function roomOf({ places }: CassandraSnapshot, member: string): number | null {
   const storage = places.find(({ name }) => name === member)?.node?.readings.storage;
   return storage?.kind === "value" ? (storage.value.directories[0]?.availableBytes ?? null) : null;
 }
 
-/** A disk that nobody looked at is not one with enough room. */
+/** Warns about members whose free disk space is unknown, because it cannot be assumed to be sufficient. */
 export function roomUnread(members: readonly string[]): readonly Sentence[] {
   return members.length === 0 ? [] : [sentence("cassandra/warning.room-unread", { members: members.join(", ") })];
 }

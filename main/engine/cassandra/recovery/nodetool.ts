@@ -3,13 +3,19 @@ import { toolCommand } from "../../shared/control/container";
 import { controlOf } from "../../shared/service-control";
 import type { Node } from "../snapshot";
 
-/** Without `-p`, nodetool takes the port from its installation, which may be that of another node on the same host. */
+/**
+ * Passes the JMX port explicitly and verifies the host ID. Without `-p`, nodetool uses its installation's port, which
+ * may belong to another node on the same host.
+ */
 const verifyNode = `id=$1 program=$2 port=$4; shift 4
 nodetool() { "$program" -p "$port" "$@"; }
 info=$(nodetool info 2>&1)
 case $info in *"ID "*": $id"*) ;; *) echo "JMX port $port did not answer as node $id, so nothing was sent: $info" >&2; exit 1;; esac`;
 
-/** Runs a script in which `nodetool` addresses this node, after its host ID was confirmed. `words` become the script's arguments. */
+/**
+ * Builds a command that confirms the node's host ID and then runs a script in which `nodetool` addresses that node.
+ * `words` become the script's arguments.
+ */
 export function buildNodetoolScript({ site, local }: Node, script: string, ...words: readonly string[]): Command {
   const { nodetool, jmxPort, account, control } = site.settings;
   const hostId = local.kind === "value" ? local.value.hostId : "unknown";

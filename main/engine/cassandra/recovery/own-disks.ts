@@ -10,7 +10,10 @@ const editMs = 30_000;
 const storageOf = ({ readings: { storage } }: Node): Storage | null =>
   storage.kind === "value" ? storage.value : null;
 
-/** Why a node cannot be started empty; only its own host tells, and only a recovery asks it. */
+/**
+ * Lists the reasons why a node cannot be started with empty data directories. Uses the storage probe, which runs only
+ * for recoveries.
+ */
 export function storageObjections(node: Node, neededBytes: number | null): readonly Sentence[] {
   const { member, site, readings } = node;
   if (readings.storage.kind !== "value") return [readings.storage.reason];
@@ -36,12 +39,18 @@ export function hasRoomRead(node: Node): boolean {
   return (storageOf(node)?.directories[0]?.availableBytes ?? null) !== null;
 }
 
-/** A name that nothing has yet: a replacement that did not join left files too, and is begun anew. */
+/**
+ * Returns an unused suffix for renamed directories. Earlier suffixes may be taken, because a failed replacement also
+ * leaves files behind.
+ */
 export function keptSuffix(node: Node): string {
   return `.kept-${(storageOf(node)?.lastKept ?? 0) + 1}`;
 }
 
-/** All of them, or none: where one cannot be renamed, those before it get their names back. An empty directory stands in nobody's way. */
+/**
+ * Renames all directories or none: if one rename fails, the earlier renames are reverted. An empty directory at the
+ * destination is removed first.
+ */
 const renameScript = `from=$1 to=$2 renamed=0; shift 2
 for one; do [ ! -e "$one$to" ] || rmdir "$one$to" || exit 1; done
 for one; do mv -T "$one$from" "$one$to" || break; renamed=$((renamed + 1)); done
@@ -49,7 +58,7 @@ for one; do mv -T "$one$from" "$one$to" || break; renamed=$((renamed + 1)); done
 for one; do [ "$renamed" = 0 ] && break; mv -T "$one$to" "$one$from"; renamed=$((renamed - 1)); done
 exit 1`;
 
-/** Nothing is deleted: each directory that has something in it gets another name beside the old one. */
+/** Builds the step that renames each non-empty data directory by appending `suffix`. Nothing is deleted. */
 export function keepAside(node: Node, suffix: string): readonly Step[] {
   const { member, site } = node;
   const filled = (storageOf(node)?.directories ?? []).filter(({ holds: content }) => content === "files");
@@ -79,12 +88,15 @@ export function keepAside(node: Node, suffix: string): readonly Step[] {
   ];
 }
 
-/** The one line that reads so is written anew, and nothing else of the file; where it does not stand there once, nothing is. */
+/**
+ * An awk program that replaces one exact line. It fails, so the file stays unchanged, unless that line occurs exactly
+ * once.
+ */
 const changeLine = "$0 == word[1] { $0 = word[2]; found++ } { print } END { exit found != 1 }";
 
 /**
- * A seed takes no rows when it joins, and Cassandra does not start a replacement that is one: so the node is no seed to itself until it has
- * joined. The others go on naming it.
+ * Removes the node from its own seed list until it has joined, because a seed does not bootstrap and Cassandra refuses
+ * to start a replacement that is a seed. The other nodes' seed lists are unchanged.
  */
 export function besideSeeds(node: Node, join: readonly Step[]): readonly Step[] {
   const seeds = storageOf(node)?.seeds;
@@ -111,7 +123,10 @@ export function besideSeeds(node: Node, join: readonly Step[]): readonly Step[] 
   ];
 }
 
-/** A removed node that is started with its old data, by a boot or a colleague, takes its tokens back and brings deleted rows with it. */
+/**
+ * Builds the step that prevents a removed node from starting. If a reboot or an operator started it with its old data,
+ * it would reclaim its tokens and resurrect deleted rows.
+ */
 export function barredStep(node: Node): Step | undefined {
   if (storageOf(node) === null) return undefined;
   const { member, site } = node;
@@ -124,7 +139,7 @@ export function barredStep(node: Node): Step | undefined {
   return {
     ...common,
     title: sentence("cassandra/step.bar", { member, file }),
-    // One that was barred by a removal that failed has the line already.
+    // Avoid a duplicate, because an earlier failed removal may have added the line already.
     effect: write("$0 != word[1] { print } END { print word[1] }"),
     changes: true,
     postconditions: [holds.barred(member)],

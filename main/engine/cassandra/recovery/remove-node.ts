@@ -10,7 +10,7 @@ import { barredStep } from "./own-disks";
 import { placeNamed } from "./ring-checks";
 import { nodesInRing } from "./whole-ring";
 
-/** Gives the tokens of a dead node to the others, which copy from one another what it kept. */
+/** Removes a dead node from the ring. The remaining nodes take over its tokens and stream its data from each other. */
 export const removeNode: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/remove-node",
   risk: "R2",
@@ -28,7 +28,7 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
     const [place, by] = [placeNamed(snapshot, target), witnessOf(snapshot)];
     if (place === null || by === undefined) return nothingToDo;
     const { node } = place;
-    // A host that shows nothing of its own is a person's word.
+    // If the node's host does not confirm that the process is stopped, the plan relies on the operator's confirmation.
     const isSeen = node?.standing.kind === "stopped";
     const lock = isSeen ? barredStep(node) : undefined;
     const down = isSeen ? keepDown("cassandra", node, lock && { lock }) : null;
@@ -60,7 +60,7 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
   },
 };
 
-/** The first that serves and has its tool. */
+/** Returns the first serving node that has nodetool configured. */
 function witnessOf(snapshot: CassandraSnapshot): Node | undefined {
   return nodesInRing(snapshot).find((node) => isServing(node) && node.site.settings.nodetool !== "");
 }
@@ -76,7 +76,10 @@ function objectionsTo(snapshot: CassandraSnapshot, place: Place): readonly Sente
   return [...reasons, ...(witnessOf(snapshot) === undefined ? nodetoolObjections(snapshot, serving) : [])];
 }
 
-/** A node takes another one for alive until some ten seconds after its end, and refuses to remove it that long (5.0). */
+/**
+ * Waits until the node is marked down, then removes it. Cassandra considers a node alive for about ten seconds after it
+ * exits and refuses to remove it during that time (5.0).
+ */
 const removeScript = `tries=30
 until nodetool status | grep -qE "^D.* $1 " || [ "$tries" = 0 ]; do tries=$((tries - 1)); sleep 2; done
 nodetool removenode "$1"`;

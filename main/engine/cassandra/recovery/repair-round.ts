@@ -5,27 +5,35 @@ import { goodRepairs } from "../repaired";
 import type { CassandraSnapshot, Node } from "../snapshot";
 import { isWithin, subrangesOf, type TokenSpan } from "../subranges";
 
-/** What one call of nodetool repairs, and the node that is told to. */
+/** The token range repaired by one nodetool call, and the node that coordinates the repair. */
 export interface Subrange extends TokenSpan {
   readonly by: Node;
 }
 
-/** Of all copies together; the less is compared at once, the less is streamed for one row that differs. */
+/**
+ * The target size of a subrange, summed over all replicas. Smaller subranges stream less data for each differing row.
+ */
 const subrangeBytes = 4 * 2 ** 30;
-/** Each is named in the plan and starts a JVM. A ring with more tokens has one for each. */
+/**
+ * Limits the subranges, because each is listed in the plan and starts a nodetool JVM. A ring with more tokens than this
+ * gets one subrange per token.
+ */
 const mostSubranges = 1_024;
-/** For so long a node remembers its repairs, unless it is set otherwise. */
+/** By default, a node keeps its repair records for this long. */
 const roundMs = 3 * 24 * 3_600_000;
 const leastRoundMs = 3_600_000;
 
-/** All that has copies to compare. Their number is a power of two, so that it stays while the data grow a little. */
+/**
+ * Lists all subranges that have more than one replica. The target count is a power of two, so that the boundaries stay
+ * stable when the data grows slightly.
+ */
 export function subrangesToRepair(
   { ring, places, keyspaces }: CassandraSnapshot,
   keyspace: string,
 ): readonly Subrange[] {
   const replicas = keyspaces.find(({ name }) => name === keyspace)?.replicas;
   if (ring === null || replicas === undefined) return [];
-  // A node that does not tell its size may be large.
+  // Assume that a node of unknown size is large.
   const bytes = places.reduce((sum, { node }) => sum + ((node && numberOf(loadOf(node))) ?? Infinity), 0);
   const count = Math.min(mostSubranges, 2 ** Math.ceil(Math.log2(bytes / subrangeBytes)));
   return subrangesOf(ring, count).flatMap((spans, at) => {
@@ -34,7 +42,10 @@ export function subrangesToRepair(
   });
 }
 
-/** What the round under way has left to do, whoever began it. With the last subrange a round is over, and the next one has all before it. */
+/**
+ * Returns the subranges that the current repair round has not yet covered, regardless of who started the round. After a
+ * completed round, returns all subranges.
+ */
 export function leftOfRound(
   snapshot: CassandraSnapshot,
   keyspace: string,
@@ -44,14 +55,16 @@ export function leftOfRound(
     const left = open.filter((one) => !ranges.some((range) => isWithin(one, range)));
     return left.length === 0 ? all : left;
   }, all);
-  // Without its beginning it is the end of a round that is being forgotten, and none that was interrupted.
+  // If the first subrange is still open, the records are the expiring tail of a finished round and not an interrupted
+  // round, so start again.
   const [first] = snapshot.nodes.flatMap(({ member }) => all.find(({ by }) => by.member === member) ?? []);
   return first !== undefined && rest.includes(first) ? all : rest;
 }
 
 /**
- * The oldest first. None counts from before some node started, which may have missed writes or have joined since, or from before a table was made,
- * be it under the name of a dropped one; nor one from before the keyspace got more copies, or so old that its rows are soon due again.
+ * Lists the full repairs that count towards the current round, oldest first. A repair is ignored if it predates a
+ * node's start (the node may have missed writes or joined since), a table's creation (even under a dropped table's
+ * name) or a replication factor increase, or if its rows are soon due for repair again.
  */
 function repairsThatCount(snapshot: CassandraSnapshot, keyspace: string): readonly Repair[] {
   const tables = snapshot.tables.filter((table) => table.keyspace === keyspace);
@@ -70,7 +83,10 @@ function repairsThatCount(snapshot: CassandraSnapshot, keyspace: string): readon
     .sort((one, other) => one.startedAt - other.startedAt);
 }
 
-/** When the last node of the ring started, or joined it; a node counts its starts by their second. */
+/**
+ * Returns the most recent time at which any node started or joined. A node's gossip generation is its start time in
+ * seconds.
+ */
 function lastStart({ nodes }: CassandraSnapshot): number {
   const heard = nodes.flatMap(({ readings: { gossip } }) => (gossip.kind === "value" ? gossip.value : []));
   return heard.length === 0 ? Infinity : heard.reduce((last, { generation }) => Math.max(last, generation), 0) * 1000;

@@ -10,13 +10,16 @@ import { buildNodetoolScript } from "./nodetool";
 import { leftOfRound, subrangesToRepair, type Subrange } from "./repair-round";
 import { nodesInRing } from "./whole-ring";
 
-/** A large node may need a day for its part, and rests in between. */
+/** A large node may need a day for its subranges, plus the pauses between them. */
 const repairMs = 2 * 24 * 3_600_000;
-/** A run can be stopped between two steps, and the journal keeps all of them at each: about so many, or one for each node. */
+/**
+ * The approximate number of steps in a plan, with at least one per node. A run can be stopped only between steps, but
+ * the journal stores all steps at every step.
+ */
 const stepCount = 48;
 const fewestInStep = 4;
 
-/** Brings all copies of a keyspace together, one subrange at a time in the whole ring. */
+/** Runs a full repair of a keyspace, one subrange at a time across the whole ring. */
 export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/repair-keyspace",
   risk: "R2",
@@ -70,13 +73,17 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
         sentence("cassandra/warning.repair-load", { keyspace }),
       ],
       assumptions: layout("cassandra", snapshot.nodes),
-      // Each step was shown before the next was sent; the first nodes may have forgotten theirs when the last one is done.
+      // The goal checks only the last step. Each earlier step was already verified, and its repair records may have
+      // expired by the end.
       goal: steps.at(-1)?.postconditions ?? [],
     };
   },
 };
 
-/** After each subrange it rests for a quarter of the time that it took: the busier the nodes, the longer compactions have to catch up. */
+/**
+ * After each subrange, the script sleeps for a quarter of the time that the repair took, so that busier nodes get
+ * longer to catch up on compactions.
+ */
 const repairScript = `keyspace=$1; shift
 while [ $# -gt 0 ]; do
  IFS=. read -r begun _ </proc/uptime

@@ -11,7 +11,10 @@ import { checks, holds } from "./judges";
 import { copyMs, identityOf, roomUnread, rowsLost } from "./leaving";
 import { besideSeeds, hasRoomRead, keepAside, keptSuffix, storageObjections } from "./own-disks";
 
-/** Starts a dead node empty: it takes the dead one's tokens and gets its rows from the other copies. What it had is kept aside. */
+/**
+ * Replaces a dead node by starting it with empty data directories. It takes over its old tokens and streams its data
+ * from the other replicas. The old directories are renamed, not deleted.
+ */
 export const replaceNode: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/replace-node",
   risk: "R2",
@@ -59,10 +62,10 @@ function objectionsTo(snapshot: CassandraSnapshot, node: Node): readonly Sentenc
   const place = placeIn(snapshot, member);
   if (place === null || isRemoved(snapshot, node)) return [sentence("cassandra/has-no-tokens", { member })];
   const control = controlOf(site.settings.control);
-  // The option is passed through a drop-in of a system unit.
+  // A systemd system unit is required, because the replace option is passed through a drop-in file.
   const isUnit = control?.kind === "systemd" && control.user === undefined;
   const reasons = [
-    // Its address may have gone to another host, where it serves.
+    // Check the whole ring, because the node's address may have moved to another host that is serving.
     checks.isDown(snapshot, identityOf(place)),
     checks.othersUp(snapshot, { member }),
     checks.copiedElsewhere(snapshot, { member }),
@@ -71,15 +74,18 @@ function objectionsTo(snapshot: CassandraSnapshot, node: Node): readonly Sentenc
   return [...reasons.filter((reason) => reason !== null), ...controlObjections("cassandra", node)];
 }
 
-/** Cassandra heeds it only while it has no data, so it does no harm where it stays. */
+/**
+ * Builds the JVM option for the replacement. Cassandra applies it only if the node has no data, so leaving it in place
+ * is harmless.
+ */
 function replaceOption({ address }: Node): string {
   return `-Dcassandra.replace_address_first_boot=${address.replace(/:\d+$/, "")}`;
 }
 
 /**
- * For this one start the unit has the option in its environment, where every JVM looks for more of them. It takes clients only once it has all
- * its copies: until then the script waits, and tells where it ends instead. A unit made from an init script stays `active` without a process, and
- * one that systemd started again is another start, without the option.
+ * Starts the unit once with the replace option in JAVA_TOOL_OPTIONS, then waits for the client port, which opens only
+ * after streaming finishes. Fails if the process exits first. It checks the sub-state and start time, because a unit
+ * generated from an init script stays `active` without a process, and a restart by systemd runs without the option.
  */
 const startScript = `unit=$1 drop=/run/systemd/system/$1.d
 mkdir -p "$drop" && printf '[Service]\\nEnvironment="JAVA_TOOL_OPTIONS=%s"\\n' "$2" >"$drop/95-evenkeel-replace.conf" || exit 1

@@ -8,7 +8,7 @@ import { thinKeyspaces } from "./sparing";
 import { restartSteps, servesWithinMs } from "./steps";
 import { changingPlace } from "./whole-ring";
 
-/** Drains and restarts one node, or starts one that is stopped, or ends one that hangs and starts it. */
+/** Drains and restarts a running node, starts a stopped node, or kills and restarts a hung node. */
 export const restartNode: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/restart-node",
   risk: "R2",
@@ -59,7 +59,10 @@ function startWarnings(snapshot: CassandraSnapshot, node: Node): readonly Senten
     : [];
 }
 
-/** A node that missed a change of the schema may go on without it (4.1); it takes that of the others when it starts. */
+/**
+ * Sorts the nodes with the least common schema version first. A node that missed a schema change may keep running
+ * without it (4.1), and fetches the current schema when it restarts.
+ */
 function rarestSchemaFirst({ nodes }: CassandraSnapshot): readonly Node[] {
   const sharers = schemaSharers(nodes);
   const rank = (node: Node): number => sharers.get(node) ?? nodes.length;
@@ -90,7 +93,10 @@ function objectionsTo(snapshot: CassandraSnapshot, node: Node): readonly Sentenc
   }
 }
 
-/** A node that was away while a deletion was made and forgotten still has the row, and gives it back to all. */
+/**
+ * Lists the blockers that prevent deleted rows from reappearing. A node that was down while a tombstone was written and
+ * purged still has the row and would spread it to the other replicas.
+ */
 function deletedRowsReturn(snapshot: CassandraSnapshot, node: Node): readonly Sentence[] {
   const { member } = node;
   const { storage } = node.readings;
@@ -98,7 +104,8 @@ function deletedRowsReturn(snapshot: CassandraSnapshot, node: Node): readonly Se
   if (storage.kind === "value" && storage.value.isBarred) return [sentence("cassandra/is-barred", { member })];
   const tooLong = awayTooLong(snapshot, node);
   if (tooLong === null) return [];
-  // After the whole ring was off each node was away too long, and none can be replaced before the others are back: then a person answers for it.
+  // After an outage of the whole ring, every node has been down too long and none can be replaced until the others are
+  // back. In that case the operator decides.
   const mayBeReplaced = checks.othersUp(snapshot, { member }) === null;
   return mayBeReplaced || hasServedFor(snapshot, tooLong.graceMs)
     ? [sentence("cassandra/away-too-long", { ...tooLong })]

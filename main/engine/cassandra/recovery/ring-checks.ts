@@ -8,38 +8,44 @@ import { isOpen } from "../views";
 import { whileCopying } from "./copying";
 import { whileRingChanges } from "./whole-ring";
 
-/** A place of the ring by its holder's identity: another node may get its address, or its name. */
+/** Identifies a ring member by host ID, because another node may take over its address or name. */
 export interface OfPlace extends OfMember {
   readonly hostId: string;
 }
 
-/** Tokens that are to stay as they are while their holder starts anew. */
+/** The tokens that a node must still own after it is replaced. */
 export interface OfTokens extends OfMember {
   readonly firstToken: string;
   readonly tokenCount: number;
 }
 
-/** Tables that are to be cleaned up anew. */
+/** The parameters of the condition that a new cleanup has finished on every table. */
 export interface OfCleanup extends OfMember {
-  /** What the node's log told of last before. */
+  /** The timestamp of the last cleanup in the node's log before this step. */
   readonly after: string;
-  /** A table that is made meanwhile has nothing to give away. */
+  /** The creation time of the newest table at planning time. Tables created later have nothing to clean up. */
   readonly newestTableAt: number;
 }
 
-/** A node of the ring by the name people know it by; also one that is not among the hosts here. */
+/** Finds a ring member by its display name, including members that are not in the inventory. */
 export function placeNamed({ places }: CassandraSnapshot, name: string): Place | null {
   return places.find((one) => one.name === name) ?? null;
 }
 
-/** Where the host does not show its processes, an answer at the node's port still shows that it runs. */
+/**
+ * Returns true if the node is stopped or unreachable. Any response on its port proves that it is running, even if the
+ * host does not show its processes.
+ */
 function mayBeGone({ standing }: Node): boolean {
   return standing.kind === "stopped" || (standing.kind === "unseen" && !isAnswer(standing.reason));
 }
 
-/** What is asked of the ring where somebody joins or leaves it. */
+/** The conditions that are checked when a node joins or leaves the ring. */
 export const ringChecks = {
-  /** All but this one serve, hear each other and stay where they are: each may have to give or take copies. */
+  /**
+   * Passes if all other nodes are serving, see each other as up, and are not joining, leaving or moving. Any of them
+   * may have to send or receive data.
+   */
   othersUp: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
     const others = now.places.filter(({ name }) => name !== member);
     if (others.length === 0) return sentence("cassandra/no-ring");
@@ -52,7 +58,10 @@ export const ringChecks = {
       ? whileRingChanges(now)
       : sentence("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
   },
-  /** Nobody hears it, and its own host, where it can be asked, shows no process: one that is cut off, hangs or refuses this login still runs. */
+  /**
+   * Passes if no node sees this node as up and its host, if reachable, shows no process. A node that is partitioned,
+   * hung or rejecting the login is still running.
+   */
   isDown: (now: CassandraSnapshot, { member, hostId }: OfPlace): Sentence | null => {
     const place = now.places.find(({ told }) => told.hostId === hostId);
     const isUnheard = place !== undefined && place.state === "down" && place.heardBy.length === 0;
@@ -61,7 +70,7 @@ export const ringChecks = {
       ? null
       : sentence("cassandra/not-proven-down", { member });
   },
-  /** No node that serves lists it any more. */
+  /** Passes when no serving node lists this node as a peer. */
   left: (now: CassandraSnapshot, { member, hostId }: OfPlace): Sentence | null => {
     const witnesses = now.nodes.filter((node) => isServing(node) && node.member !== member);
     const unread = witnesses.find(({ readings: { peers } }) => peers.kind !== "value");
@@ -72,7 +81,10 @@ export const ringChecks = {
     );
     return lists ? whileCopying(now, sentence("cassandra/still-in-ring", { member })) : null;
   },
-  /** It serves with all the tokens it had; in its old place it also keeps its identity (4.1). */
+  /**
+   * Passes when the node is serving with all its previous tokens. The host ID is not checked, because a node replaced
+   * at the same address keeps it (4.1).
+   */
   tokensTaken: (now: CassandraSnapshot, { member, firstToken, tokenCount }: OfTokens): Sentence | null => {
     const holder = now.places.find(({ node }) => node?.member === member);
     const hasTokens = holder?.told.tokens[0] === firstToken && holder.told.tokens.length === tokenCount;
@@ -80,7 +92,7 @@ export const ringChecks = {
       ? null
       : whileCopying(now, sentence("cassandra/tokens-not-taken", { member }));
   },
-  /** Every row that has copies beside its own has one that lives. */
+  /** Passes if every row with more than one replica has a live replica on another node. */
   copiedElsewhere: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
     const lost = now.keyspaces.filter((keyspace) => {
       const [one] = levelsOf(keyspace.replication);
@@ -92,7 +104,7 @@ export const ringChecks = {
       ? null
       : sentence("cassandra/no-other-copy", { member, keyspaces: lost.map(({ name }) => name).join(", ") });
   },
-  /** Its directories have nothing that would make it start as what it was. */
+  /** Passes when the node's data directories are empty, so that it cannot start with its old identity. */
   emptied: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
     const storage = nodeIn(now, member)?.readings.storage;
     if (storage?.kind !== "value") return storage?.reason ?? sentence("cassandra/data-there", { member });
@@ -108,7 +120,7 @@ export const ringChecks = {
       ? null
       : sentence("cassandra/data-not-back", { member });
   },
-  /** Whoever starts it, it does not come up with its old data. */
+  /** Passes when the node's configuration prevents it from starting with its old data. */
   barred: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
     const storage = nodeIn(now, member)?.readings.storage;
     return storage?.kind === "value" && storage.value.isBarred ? null : sentence("cassandra/may-start", { member });

@@ -9,8 +9,8 @@ import { restartSteps, servesWithinMs } from "./steps";
 import { leftOut, nodesInRing } from "./whole-ring";
 
 /**
- * Drains and restarts every node, one after the other. Its target is the consistency level that clients use: the next node is stopped only while all
- * serve and every range would go on answering at that level.
+ * Drains and restarts the nodes one at a time. The target is the consistency level that clients use: a node is stopped
+ * only if all nodes are serving and every range stays available at that level.
  */
 export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/rolling-restart",
@@ -56,7 +56,7 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   },
 };
 
-/** The same, but the nodes of one rack start side by side. */
+/** A rolling restart in which the nodes of each rack start concurrently. */
 export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
   ...rollingRestart,
   action: "cassandra/rolling-restart-by-rack",
@@ -69,7 +69,7 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
     const steps = racks.flatMap((rack) =>
       rack.flatMap((node, at) => {
         const earlier = rack.slice(0, at).map(({ member }) => holds.runs(member));
-        // The very first is waited for too: what keeps it from serving shall reach no other.
+        // Also wait for the very first node to serve, so that a startup problem does not spread to other nodes.
         const back =
           node === rack.at(-1) || node === racks[0]?.[0]
             ? [...rack.map(({ member }) => holds.serves(member)), holds.allUp()]
@@ -80,7 +80,7 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
         );
       }),
     );
-    // Here and not in every cycle: it takes a walk around the ring for each rack.
+    // Check this only when planning and not on every poll, because it scans the whole ring for each rack.
     const objections = racks.flatMap((rack) => checks.rackSpared(snapshot, { ...namesIn(rack), level }) ?? []);
     return { ...plan, steps, objections, warnings: [sentence("cassandra/warning.whole-rack"), ...plan.warnings] };
   },

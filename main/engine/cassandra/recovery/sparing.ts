@@ -2,19 +2,21 @@ import { countedReplicas, levelsOf, levelText, quorumsOf, sidesOf, type Level } 
 import { copiesOf } from "../ring";
 import { servedKeyspaces, type CassandraSnapshot, type Spread } from "../snapshot";
 
-/** Whom a keyspace can do without at one consistency level. */
+/** Describes which nodes a keyspace can lose and still satisfy one consistency level. */
 export interface Sparing {
   readonly keyspace: Spread;
   readonly level: Level;
-  /** The level that most clients use. */
+  /** True for a quorum level, which most clients use. */
   readonly isMajority: boolean;
-  /** With all nodes up any one may be away. */
+  /** True if any single node can be lost when all nodes are up. */
   readonly maySpare: boolean;
-  /** Some rows would be refused now without this member, or are already. */
+  /** Returns true if some rows would be unavailable without this member, or are already unavailable. */
   refusesWithout(member: string): boolean;
 }
 
-/** It is asked for every node in every cycle, and takes a walk around the ring. */
+/**
+ * Caches the result per snapshot, because it is needed for every node on every poll and requires a scan of the ring.
+ */
 const known = new WeakMap<CassandraSnapshot, readonly Sparing[]>();
 
 export function sparingOf(now: CassandraSnapshot): readonly Sparing[] {
@@ -42,7 +44,10 @@ function sparingAt(now: CassandraSnapshot, keyspace: Spread, level: Level): Spar
   };
 }
 
-/** At the level that a person chose. No level can be kept of a single copy, which is warned of instead. */
+/**
+ * Returns the tolerances at the consistency level that the operator chose. Keyspaces with a single replica are skipped
+ * and get a warning instead, because they cannot satisfy any level during a restart.
+ */
 export function sparingAtChosen(now: CassandraSnapshot, chosen: string): readonly Sparing[] {
   return sparingOf(now).filter(
     ({ keyspace, level, isMajority }) =>
@@ -54,7 +59,7 @@ export function sparingText(levels: readonly Sparing[]): string {
   return levels.map(({ keyspace, level }) => `${keyspace.name} ${levelText(level)}`).join(", ");
 }
 
-/** Keyspaces with so few copies that some rows are refused whenever any node is away. */
+/** Describes the keyspaces that have so few replicas that some rows lose quorum whenever any node is down. */
 export function thinKeyspaces(now: CassandraSnapshot): string {
   return sparingText(sparingOf(now).filter(({ isMajority, maySpare }) => isMajority && !maySpare));
 }

@@ -5,19 +5,20 @@ import type { Node } from "../snapshot";
 import { holds } from "./judges";
 import { buildNodetoolCommand } from "./nodetool";
 
-/** A node reads its commit log before it serves, which takes minutes where that is large. */
+/** A node replays its commit log before it serves requests, which takes minutes if the log is large. */
 export const servesWithinMs = 900_000;
 
-/** Draining writes everything to the disk, which a slow one needs its time for. */
+/** The stop timeout is long because draining flushes all memtables, which takes time on a slow disk. */
 export const nodeSteps = processSteps("cassandra", holds, { stopMs: 600_000, startMs: servesWithinMs });
 
-/** Runs the arguments before `--then`, whether they succeed or not, and then those after it. */
+/** Runs the command before `--then` and then, whether or not it succeeded, the command after `--then`. */
 const inSequence = `(first=1; for word; do [ -z "$first" ] || set --; first=; [ "$word" != --then ] || break; set -- "$@" "$word"; done; "$@")
 while [ "$1" != --then ]; do shift; done; shift; exec "$@"`;
 
 /**
- * Stops a node after it has flushed its data and left gossip. If nodetool cannot log in, the stop alone does the same in Cassandra's
- * shutdown hook. The path of nodetool comes from a process, so it never runs with more rights than the node's own account.
+ * Builds a step that drains the node (flushes its data and leaves gossip) and stops it. If nodetool cannot log in,
+ * Cassandra's shutdown hook drains the node instead. The nodetool path comes from a discovered process, so nodetool
+ * never runs with more privileges than the node's own account.
  */
 export function drainAndStop(node: Node, preconditions: readonly Condition[]): Step {
   const stop = nodeSteps.stop(node, preconditions);
@@ -36,7 +37,10 @@ export function drainAndStop(node: Node, preconditions: readonly Condition[]): S
   };
 }
 
-/** Drains, stops and starts a node that runs, ends one that hangs, and starts one that is stopped. */
+/**
+ * Builds the steps to restart a node: drain, stop and start if it is running; kill and start if it is hung; only start
+ * if it is stopped.
+ */
 export function restartSteps(
   node: Node,
   preconditions: readonly Condition[],

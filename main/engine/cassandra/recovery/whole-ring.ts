@@ -1,13 +1,16 @@
 import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { isServing, ringChangeOf, type CassandraSnapshot, type Node } from "../snapshot";
 
-/** Those that work on all nodes is done to. One that was removed may still be in the inventory, and must not be started with the others. */
+/**
+ * Lists the nodes that cluster-wide actions apply to. A removed node may still be in the inventory and must not be
+ * started with the others.
+ */
 export function nodesInRing({ nodes, places }: CassandraSnapshot): readonly Node[] {
   const placed = new Set(places.map(({ node }) => node));
   return nodes.filter((node) => placed.has(node));
 }
 
-/** A warning of those whom such work passes over. */
+/** Warns about the nodes that a cluster-wide action skips. */
 export function leftOut(snapshot: CassandraSnapshot): readonly Sentence[] {
   const inRing = new Set(nodesInRing(snapshot));
   const members = [
@@ -19,14 +22,20 @@ export function leftOut(snapshot: CassandraSnapshot): readonly Sentence[] {
 
 interface Changing {
   readonly member: string;
-  /** The code of its role. */
+  /** The message code of the node's role. */
   readonly standing: string;
 }
 
-/** It is asked for every node in every cycle, and goes over what each has heard of each. */
+/**
+ * Caches the result per snapshot, because it is needed for every node on every poll and scans every node's gossip
+ * state.
+ */
 const known = new WeakMap<CassandraSnapshot, Changing | null>();
 
-/** A living node that joins, leaves or moves. Only gossip tells of one that joins: it takes no clients and is nobody's peer until it has its rows. */
+/**
+ * Returns a live node that is joining, leaving or moving. A joining node is visible only in gossip, because it accepts
+ * no clients and is not listed as a peer until it has bootstrapped.
+ */
 export function changingPlace(snapshot: CassandraSnapshot): Changing | null {
   if (!known.has(snapshot)) known.set(snapshot, changingAmong(snapshot.nodes));
   return known.get(snapshot) ?? null;
@@ -43,7 +52,7 @@ function changingAmong(nodes: readonly Node[]): Changing | null {
   return null;
 }
 
-/** Why all nodes have to stay as they are for now. */
+/** Returns a blocker while a node is joining, leaving or moving, and null otherwise. */
 export function whileRingChanges(snapshot: CassandraSnapshot): Sentence | null {
   const changing = changingPlace(snapshot);
   return changing === null ? null : sentence("cassandra/ring-changes", { ...changing });

@@ -6,10 +6,13 @@ import { leaderOf, type EtcdMember, type EtcdSnapshot } from "../snapshot";
 import { checks, controlObjections, holds, layoutOf, transferTarget } from "./judges";
 import { memberSteps, moveLeader } from "./steps";
 
-/** The only target there is: all members. */
+/** This recovery has a single target: all members. */
 const everyone = "all";
 
-/** Restarts every member, one after the other; the leader hands over and goes last. The next is stopped only while all are in sync. */
+/**
+ * Restarts the members one at a time, each only while all are in sync. The leader transfers leadership and restarts
+ * last.
+ */
 export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
   action: "etcd/rolling-restart",
   risk: "R2",
@@ -22,7 +25,8 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
     const risks = [
       checks.allInSync(snapshot),
       checks.majorityWithout(snapshot, { member: leader.member }),
-      // One whose keys differ may not start again, and must not be the one that is left.
+      // A member with divergent keys may fail to restart, and the cluster must not depend on it while another member is
+      // down.
       ...snapshot.members.map(({ member }) => checks.soundKeys(snapshot, { member })),
     ];
     return [...risks.filter((one) => one !== null), ...snapshot.members.flatMap(controlObjections)];
@@ -37,7 +41,7 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
       memberSteps.stop(target, [
         holds.allInSync(),
         holds.majorityWithout(target.member),
-        // It may have been elected meanwhile, or again since it handed over.
+        // The member may have been elected in the meantime, even after transferring leadership.
         holds.anotherLeads(target.member),
       ]),
       memberSteps.start(target, [holds.inSync(target.member), holds.allInSync()]),

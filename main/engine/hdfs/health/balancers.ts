@@ -2,7 +2,10 @@ import { balancersOf, diskPlanOf, leftToMoveBytes } from "../fullness";
 import { activeOf } from "../snapshot";
 import { each, type Rule } from "./rules";
 
-/** A balancer outlives the run that started it: these tell how far it is, whoever started it. */
+/**
+ * Rules that report the progress of running balancers. A balancer outlives the run that started it, and may have been
+ * started outside Evenkeel.
+ */
 export const balancerRules: readonly Rule[] = [
   {
     code: "hdfs/BalancerRunning",

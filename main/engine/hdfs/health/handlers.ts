@@ -1,11 +1,17 @@
 import { each } from "./rules";
 
-/** The queue is of one moment; the mean wait of the last ten seconds tells a burst from a jam. */
+/**
+ * The queue length is a single sample. The mean wait over the last ten seconds distinguishes a burst from sustained
+ * overload.
+ */
 const waitWatchMs = 100;
-/** Half of what the queue takes, unless configured otherwise. */
+/** Half of the default call queue capacity per handler. */
 const waitingDegradedPerHandler = 50;
 
-/** Of the port that clients call: `dfs.namenode.handler.count` is not about those for DataNodes and failover controllers. */
+/**
+ * Checks only the client RPC port, because `dfs.namenode.handler.count` does not apply to the service ports for
+ * DataNodes and failover controllers.
+ */
 export const handlersBusy = each("hdfs/HandlersBusy", "watch", (daemon) => {
   if (daemon.kind !== "namenode" || daemon.answer.kind !== "value" || daemon.fencing.kind !== "value") return null;
   const { handlers } = daemon.fencing.value;

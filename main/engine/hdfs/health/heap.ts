@@ -1,6 +1,9 @@
 import { each } from "./rules";
 
-/** A heap that is nearly full may only be due for its collection: it is short where collections take their time and leave it so. */
+/**
+ * A nearly full heap may just be due for garbage collection. It is reported only if it stays full while the JVM spends
+ * significant time collecting.
+ */
 const fullRatio = 0.9;
 const pausedWatchRatio = 0.1;
 const pausedDegradedRatio = 0.3;

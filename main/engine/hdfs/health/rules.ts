@@ -24,7 +24,7 @@ export const { each, hung, notRead, keepsRestarting } = daemonRules<HdfsSnapshot
   ({ kind }) => serviceNames[kind],
 );
 
-/** A rule over what the active NameNode tells of the file system. */
+/** Creates a rule that checks the file system status reported by the active NameNode. */
 export function ofFileSystem(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,
@@ -45,7 +45,7 @@ export function ofFileSystem(
   };
 }
 
-/** A rule over each DataNode as the active NameNode knows it, whether this desktop reaches it or not. */
+/** Creates a rule that checks every DataNode listed by the active NameNode, whether or not Evenkeel can reach it. */
 export function ofDataNodes(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,

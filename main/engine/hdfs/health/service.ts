@@ -9,13 +9,15 @@ import { cluster, each, ofFileSystem, type Rule, ofDataNodes } from "./rules";
 /** Five times the default of dfs.namenode.checkpoint.txns, after which a checkpoint is due. */
 const maxUncheckpointedTransactions = 5_000_000;
 
-/** The transactions that a starting NameNode must replay, if they are far more than checkpoints normally leave. */
+/**
+ * Returns the number of transactions that a starting NameNode must replay, if it is far above normal; otherwise null.
+ */
 export function findEditsBacklog(snapshot: HdfsSnapshot): number | null {
   const count = fileSystemOf(snapshot)?.uncheckpointedTransactions ?? null;
   return count !== null && count >= maxUncheckpointedTransactions ? count : null;
 }
 
-/** Whether clients can read and write, and whether the cluster's own maintenance runs. */
+/** Rules that check whether clients can read and write, and whether checkpoints are being written. */
 export const serviceRules: readonly Rule[] = [
   {
     code: "hdfs/NoDataNode",

@@ -6,7 +6,7 @@ import { lagOf, whyNotReady, type NameNode } from "../snapshot";
 import { hasNoZooKeeper, needsOthersHost, unfenced, withoutQuorum } from "../takeover";
 import { cluster, each, names, type Rule } from "./rules";
 
-/** Would a failover work now? One rule for each link of that chain. */
+/** Rules that check whether a failover would succeed now, one for each prerequisite. */
 export const takeoverRules: readonly Rule[] = [
   {
     code: "hdfs/NobodyTookOver",
@@ -23,7 +23,7 @@ export const takeoverRules: readonly Rule[] = [
   {
     code: "hdfs/ZooKeeperQuorumLost",
     level: "degraded",
-    // A controller ends itself when it cannot get a session back.
+    // A failover controller exits if it cannot re-establish its ZooKeeper session.
     explains: ["hdfs/NoZooKeeper", "hdfs/FailoverControllerStopped"],
     find: ({ controllers }) => {
       const out = withoutQuorum(controllers);
@@ -35,7 +35,7 @@ export const takeoverRules: readonly Rule[] = [
   {
     code: "hdfs/NoZooKeeper",
     level: "degraded",
-    // One trouble, however many of them have lost it.
+    // Reports a single finding, however many failover controllers have lost ZooKeeper.
     find: (snapshot) => {
       const lost = snapshot.controllers.filter((one) => hasNoZooKeeper(snapshot, one));
       if (lost.length === 0) return [];
@@ -68,7 +68,7 @@ export const takeoverRules: readonly Rule[] = [
     code: "hdfs/FencingNeedsHost",
     level: "watch",
     find: (snapshot) => {
-      // Where it cannot work at all, that is told.
+      // Skips NameNodes that cannot fence at all, because other rules report those.
       const bound = snapshot.nameNodes.filter((one) => needsOthersHost(one) && unfenced(snapshot, one).length === 0);
       if (bound.length === 0) return [];
       const evidence = bound.map(({ fencing }) => fencing.evidence.id);
@@ -89,7 +89,7 @@ export const takeoverRules: readonly Rule[] = [
   each("hdfs/StandbyNotReady", "degraded", (daemon, snapshot) => {
     if (daemon.kind !== "namenode" || daemon.standing.kind !== "standby") return null;
     const { readiness, health, answer } = daemon;
-    // With Kerberos only its beans tell.
+    // With Kerberos the readiness RPC is unavailable, so the safe mode status from JMX is the only source.
     const safeMode = answer.kind === "value" && answer.value.safeMode !== "" ? answer.value.safeMode : null;
     const said = (readiness?.kind === "value" ? readiness.value.notReady : null) ?? whyUnfit(health) ?? safeMode;
     return said === null || whyNotReady(snapshot, daemon).length === 0 ? null : { facts: { said } };

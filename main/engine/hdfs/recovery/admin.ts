@@ -4,7 +4,7 @@ import { callOrTool, withTickets } from "../../shared/hadoop/command-line";
 import { kindOf, rpcLogin, type HdfsSite } from "../settings";
 import type { HdfsSnapshot } from "../snapshot";
 
-/** What `hdfs dfsadmin` does with these words, at this NameNode alone. */
+/** Builds the equivalent of `hdfs dfsadmin` with these arguments, directed at this NameNode only. */
 export function dfsAdmin(
   site: HdfsSite,
   call: Pick<HadoopCall, "method" | "request">,

@@ -3,9 +3,9 @@ import type { OfMember, OfProcess } from "../../shared/conditions";
 import { balancersOf, diskPlanOf, leftToMoveBytes, storesOf } from "../fullness";
 import { daemonIn, nameNodeIn, type HdfsSnapshot } from "../snapshot";
 
-/** What the recoveries ask of the balancer and of the disk balancer. */
+/** The conditions that recoveries check for the balancer and the disk balancer. */
 export const balancerChecks = {
-  /** Every DataNode that is watched and takes blocks has heard of the limit. */
+  /** Passes if every monitored, in-service DataNode reports the new bandwidth limit. */
   bandwidth: (now: HdfsSnapshot, { bytesPerSecond }: { readonly bytesPerSecond: number }): Sentence | null => {
     if (leftToMoveBytes(now) === null) return sentence("hdfs/no-one-active");
     const serving = new Set(storesOf(now).map(({ member }) => member));
@@ -24,7 +24,7 @@ export const balancerChecks = {
     balancersOf(now).some((one) => one.beside.member === member && one.pid === pid)
       ? null
       : sentence("hdfs/no-balancer"),
-  /** With little to move it is done before anybody has looked. */
+  /** Also passes if nothing is left to move, because a short balancer run can finish before the next poll. */
   balancing: (now: HdfsSnapshot): Sentence | null =>
     balancersOf(now).length > 0 || leftToMoveBytes(now) === 0 ? null : sentence("hdfs/no-balancer"),
   disksIdle: (now: HdfsSnapshot, { member }: OfMember): Sentence | null => {

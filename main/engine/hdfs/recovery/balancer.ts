@@ -11,14 +11,17 @@ import { checks, holds } from "./conditions";
 const deadlineMs = 60_000;
 
 export const gentlest = "10 MiB/s";
-/** What a person chooses from, in bytes a second and DataNode; the last is Hadoop's own. */
+/** The bandwidth limits offered to the operator, in bytes per second per DataNode. The last is Hadoop's default. */
 const bandwidths: Readonly<Record<string, number>> = {
   [gentlest]: 10 << 20,
   "50 MiB/s": 50 << 20,
   "100 MiB/s": 100 << 20,
 };
 
-/** Starts Hadoop's balancer and leaves it to itself: it works for hours, and a run that waited for it would bar a failover for as long. */
+/**
+ * Starts Hadoop's balancer without waiting for it to finish. Balancing takes hours, and waiting would block failovers
+ * for that long.
+ */
 export const startBalancer: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/start-balancer",
   risk: "R1",
@@ -59,9 +62,9 @@ function objectionsTo(snapshot: HdfsSnapshot): readonly Sentence[] {
     ...toolObjections("hdfs", active.site),
     checks.active(snapshot, active),
     checks.safeModeOff(snapshot, active),
-    // Replicas that are lacking need the same disks and the same network.
+    // Re-replication of under-replicated blocks needs the same disks and network as the balancer.
     checks.blocksWhole(snapshot),
-    // What is moved away is not deleted until then.
+    // Moved blocks are not deleted from their source until the upgrade is finalized.
     fileSystemOf(snapshot)?.isUpgradeOpen === true ? sentence("hdfs/UpgradeNotFinalized") : null,
     ...snapshot.nameNodes.map((one) => checks.noBalancer(snapshot, one)),
   ].filter((one) => one !== null);
@@ -82,7 +85,8 @@ function limit({ member, node, site }: NameNode, bytesPerSecond: number): Step {
 }
 
 function start({ nameNodes }: HdfsSnapshot, { member, node, site }: NameNode, bytesPerSecond: number): Step {
-  // With Kerberos no DataNode tells its limit, so that no step of its own could be judged.
+  // With Kerberos the DataNodes' limit cannot be read, so a separate step could not be verified. The limit is set in
+  // this step instead.
   const limited = site.settings.kerberos ? `"$0" dfsadmin -setBalancerBandwidth ${bytesPerSecond} || exit 1\n` : "";
   return {
     title: sentence("hdfs/step.startBalancer", { node }),
@@ -96,7 +100,7 @@ function start({ nameNodes }: HdfsSnapshot, { member, node, site }: NameNode, by
   };
 }
 
-/** Safe at any moment: a replica is deleted only when its copy is whole. */
+/** Stopping the balancer is safe at any time, because a replica is deleted only after it has been copied completely. */
 export const stopBalancer: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/stop-balancer",
   risk: "R1",
@@ -113,7 +117,7 @@ export const stopBalancer: RecoveryAction<HdfsSnapshot> = {
     const step: Step = {
       title: sentence("hdfs/stop-balancer.on", { target }),
       node,
-      // Asked to end, it takes its lock away, /system/balancer.id.
+      // On SIGTERM the balancer removes its lock file, /system/balancer.id.
       effect: { kind: "run", command: { argv: ["kill", "-TERM", String(pid)], runAs: site.settings.account } },
       changes: true,
       deadlineMs,

@@ -11,11 +11,11 @@ import { holds } from "./conditions";
 import { daemonSteps } from "./restart";
 
 /**
- * `$1` the account, `$2` the configuration, `$3` the command line of HDFS, then the directories up to `--`, then what starts the NameNode. It is
- * started only where the copy came to its end.
- *
- * Hadoop's check of the shared edits fails with "Invalid log manifest" at each JournalNode that was restarted since the last checkpoint, for the
- * unfinished segment that it left. The NameNode reads finished segments alone, and does not start where one is missing.
+ * Bootstraps a standby NameNode and starts it only if the copy succeeded. Arguments: `$1` the account, `$2` the
+ * configuration directory, `$3` the `hdfs` command, then the name directories up to `--`, then the start command. The
+ * shared edits check is skipped: it fails with "Invalid log manifest" on any JournalNode restarted since the last
+ * checkpoint, because of the unfinished segment left behind. This is safe because the NameNode reads only finalized
+ * segments and refuses to start if one is missing.
  */
 const copyAndStart = `account=$1 configuration=$2 tool=$3 now=$(date +%Y%m%d-%H%M%S); shift 3
 while [ "$1" != -- ]; do
@@ -27,14 +27,18 @@ shift
 runuser -u "$account" -- env HADOOP_CONF_DIR="$configuration" "$tool" namenode -bootstrapStandby -nonInteractive -skipSharedEditsCheck 2>&1 || exit 1
 exec "$@"`;
 
-/** Sets a stopped NameNode up anew from the active one, as after the loss of its disk. Data that it has are kept aside. */
+/**
+ * Rebuilds a stopped NameNode from the active one, for example after a disk loss. Existing data is moved to a backup
+ * directory.
+ */
 export const bootstrapStandby: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/bootstrap-standby",
   risk: "R2",
   answers: ["hdfs/NoImage"],
   verifyWithinMs: 120_000,
 
-  // The names of all files are copied from it: without it the old ones may be the last.
+  // The metadata is copied from the active NameNode. Without one, the stopped NameNode's data may be the only copy
+  // left.
   objections: (snapshot) => (activeOf(snapshot) === null ? [sentence("hdfs/no-one-active")] : []),
   targets: (snapshot) =>
     snapshot.nameNodes

@@ -10,7 +10,10 @@ import { checks, holds } from "./conditions";
 
 const deadlineMs = 60_000;
 
-/** Without failover controllers every NameNode starts as a standby, and stays one until somebody makes it active, as `hdfs haadmin -transitionToActive` does. */
+/**
+ * Makes a standby NameNode active, like `hdfs haadmin -transitionToActive`. Without failover controllers, every
+ * NameNode starts as a standby and stays one until an operator does this.
+ */
 export const makeActive: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/make-active",
   risk: "R2",
@@ -20,7 +23,8 @@ export const makeActive: RecoveryAction<HdfsSnapshot> = {
   objections: (snapshot) => {
     if (activeAmong(snapshot).length > 0) return [sentence("hdfs/one-is-active")];
     const unseen = checks.noneActive(snapshot);
-    // The one that a controller makes active is the one that ZooKeeper's lock names; by hand it could be the other.
+    // With automatic failover, the ZooKeeper lock determines the active NameNode. A manual transition could conflict
+    // with it.
     const isDecided = isAutomatic(snapshot) === false ? null : sentence("hdfs/controllers-decide");
     return [unseen, isDecided].filter((one) => one !== null);
   },
@@ -41,8 +45,9 @@ export const makeActive: RecoveryAction<HdfsSnapshot> = {
 };
 
 /**
- * `--forcemanual`, for when the failover controllers cannot run, as without ZooKeeper. Never beside one that runs: it may be making its own
- * NameNode active in that moment.
+ * Makes a NameNode active with `--forcemanual` when the failover controllers cannot run, for example without ZooKeeper.
+ * It is refused while any controller is running, because that controller may be activating its own NameNode at the same
+ * time.
  */
 export const forceActive: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/force-active",
@@ -71,7 +76,8 @@ export const forceActive: RecoveryAction<HdfsSnapshot> = {
       changes: true,
       undo: { kind: "by", ...forced(toStandby(nameNode), "transitionToStandby") },
     };
-    // One that ends for want of ZooKeeper, and is started again and again, looks stopped most of the time.
+    // Keeps the failover controllers stopped. A controller in a restart loop because ZooKeeper is down appears stopped
+    // most of the time.
     const down = snapshot.daemons.filter(({ kind }) => kind === "zkfc").map((one) => keepDown("hdfs", one));
     return {
       steps: [...down.flatMap(({ steps }) => steps), step],
@@ -82,7 +88,7 @@ export const forceActive: RecoveryAction<HdfsSnapshot> = {
   },
 };
 
-/** One gives the role up, and only then the other takes it: in between nobody serves. */
+/** Demotes the active NameNode first and then promotes the standby. No NameNode serves clients in between. */
 export function handOverByHand(from: NameNode, to: NameNode): readonly Step[] {
   const given = toStandby(from);
   return [
@@ -126,7 +132,7 @@ type Transition = "transitionToActive" | "transitionToStandby";
 function transition({ site }: NameNode, method: Transition, isForced = false): Effect {
   const { kerberos, nameservice, nameNodeId } = site.settings;
   const words = ["haadmin", "-ns", nameservice, `-${method}`];
-  // With force it asks whether one is sure.
+  // With `--forcemanual` the command prompts for confirmation.
   if (kerberos && isForced) return byTool(site, [...words, "--forcemanual", nameNodeId], 'echo Y | "$0" "$@"');
   if (kerberos) return byTool(site, [...words, nameNodeId]);
   return {
@@ -134,7 +140,8 @@ function transition({ site }: NameNode, method: Transition, isForced = false): E
     login: rpcLogin(site),
     protocol: "org.apache.hadoop.ha.HAServiceProtocol",
     method,
-    // Asked by a person; without force a NameNode whose failover controllers decide refuses.
+    // The request source is USER (0) or USER_FORCED (1). With automatic failover enabled, a NameNode rejects an
+    // unforced user request.
     request: { 1: { 1: isForced ? 1 : 0 } },
   };
 }

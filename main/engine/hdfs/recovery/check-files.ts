@@ -5,13 +5,16 @@ import { nothingToDo } from "../../shared/member-process";
 import { activeOf, fileSystemOf, type HdfsSnapshot } from "../snapshot";
 import { holds } from "./conditions";
 
-/** No other recovery of this cluster runs meanwhile. */
+/** Limits the duration of fsck, because no other recovery can run on this cluster meanwhile. */
 const mostMs = 5 * 60_000;
 const mostLines = 100;
-/** The walk goes on in the NameNode when its client has given up. */
+/** Limits the namespace size, because the NameNode continues the fsck scan even after the client has timed out. */
 const mostFiles = 5_000_000;
 
-/** fsck ends with 1 both where it finds a missing block and where it fails: its last line tells that it came to its end. */
+/**
+ * Prints the first lines and the summary of fsck. fsck exits with 1 both for a missing block and for an error, so its
+ * last line is used to detect that it completed.
+ */
 const firstLinesAndSums = `timeout ${mostMs / 1_000} "$0" "$@" 2>&1 | awk '
 /^\\.*$/ { next }
 /Status: / { sums = 1 }
@@ -20,8 +23,8 @@ sums || ++lines <= ${mostLines} { print }
 END { exit !whole }'`;
 
 /**
- * Names the files whose blocks are missing, corrupt, under-replicated or mis-placed. No bean has the last two, and fsck walks the whole
- * namespace for them: so it runs when a person asks, and in no cycle.
+ * Lists the files with missing, corrupt, under-replicated or misplaced blocks. JMX does not list the last two, and fsck
+ * scans the entire namespace, so this runs only on request and never during polling.
  */
 export const checkFiles: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/check-files",

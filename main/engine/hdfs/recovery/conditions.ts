@@ -31,24 +31,30 @@ function stateTold(now: HdfsSnapshot, member: string, name: string): string | un
   return answer?.kind === "value" ? answer.value.dataNodes.find((one) => one.name === name)?.state : undefined;
 }
 
-/** A DataNode stands there by its name or its address, with its port or without. */
+/** Lists the forms in which an exclude file may name a DataNode: host name or IP address, with or without the port. */
 export function waysToName({ name, address }: Pick<ListedDataNode, "name" | "address">): readonly string[] {
   return [name, address].flatMap((one) => [one, addressIn(one, 0).host]);
 }
 
-/** What the list of a NameNode says of a DataNode, and of others; null where it could not be read. */
+/**
+ * Returns the entries of a NameNode's exclude file for this DataNode and for the others; null if the file could not be
+ * read.
+ */
 export function listOf(now: HdfsSnapshot, { member, name }: OfListed): ListRead | null {
   const dataNode = fileSystemOf(now)?.dataNodes.find((one) => one.name === name) ?? { name, address: name };
   return readList(nameNodeIn(now, member)?.excluded ?? null, waysToName(dataNode));
 }
 
-/** NameNodes that could not be read: one of them may be active. */
+/** Fails if any NameNode could not be read, because it may be active. */
 function unseenAmong({ nameNodes }: HdfsSnapshot): Sentence | null {
   const unseen = nameNodes.filter(({ standing }) => isUnknown(standing)).map(({ member }) => member);
   return unseen.length === 0 ? null : sentence("hdfs/not-all-seen", { members: unseen.join(", ") });
 }
 
-/** By hand nobody is fenced, so also one that hangs or is not watched may turn out to be active. */
+/**
+ * A manual transition does no fencing, so this check also fails for a hung or unmonitored NameNode, which may be
+ * active.
+ */
 function whyRoleUntold(now: HdfsSnapshot): Sentence | null {
   const hung = now.nameNodes.find(({ standing }) => standing.kind === "hung");
   if (hung !== undefined) return sentence("hdfs/may-wake", { member: hung.member });
@@ -56,7 +62,7 @@ function whyRoleUntold(now: HdfsSnapshot): Sentence | null {
   return unseenAmong(now) ?? (members === "" ? null : sentence("hdfs/not-all-seen", { members }));
 }
 
-/** What the recoveries of HDFS ask of its daemons. */
+/** The preconditions and postconditions that HDFS recoveries use. */
 export const {
   holds,
   checks,
@@ -65,7 +71,10 @@ export const {
   ...processChecks("hdfs", daemonIn),
   ...balancerChecks,
   ...takeOverChecks,
-  /** It alone is active, and every other NameNode was read: one that is not seen may be active too. */
+  /**
+   * Passes if the member is the only active NameNode. All other NameNodes must be readable, because an unreadable one
+   * may also be active.
+   */
   active: (now, { member }: OfMember): Sentence | null => {
     const unseen = unseenAmong(now);
     if (unseen !== null) return unseen;
@@ -74,7 +83,7 @@ export const {
       ? null
       : sentence("hdfs/not-the-one-active", { member, active: active.join(", ") });
   },
-  /** Every NameNode was read, and none is active. */
+  /** Passes if every NameNode was read and none is active. */
   noneActive: (now): Sentence | null =>
     activeAmong(now).length === 0 ? whyRoleUntold(now) : sentence("hdfs/one-is-active"),
   rolesTold: whyRoleUntold,
@@ -89,7 +98,10 @@ export const {
     const [missing, away] = [view.blocks.missing + view.blocks.unreported, dataNodesAway(now).counted.length];
     return missing + away === 0 ? null : sentence("hdfs/would-stay-in-safe-mode", { missing, away });
   },
-  /** It says itself that it could become active, and enough JournalNodes hold what was written last. */
+  /**
+   * Passes if the NameNode reports that it is ready to become active and a quorum of JournalNodes has the latest
+   * transactions.
+   */
   ready: (now, { member }: OfMember): Sentence | null => {
     const nameNode = nameNodeIn(now, member);
     if (nameNode === null) return sentence("hdfs/not-standby", { member });
@@ -100,18 +112,22 @@ export const {
     if (own !== theirs && own !== null && theirs !== null) return sentence("hdfs/of-another-cluster", { member });
     const [reason] = whyNotReady(now, nameNode);
     if (reason !== undefined || active === null) return reason ?? null;
-    // Its failover controller asks the active one's to give the role up.
+    // The two hosts must reach each other, because the standby's failover controller asks the active NameNode's
+    // controller to step down.
     const silence = unheard(now, nameNode, active);
     return silence === null ? null : sentence("hdfs/unheard", { ...silence });
   },
-  /** A failover controller looks after it. */
+  /** Passes if the NameNode's failover controller is running and has a ZooKeeper session. */
   controlled: (now, { member }: OfMember): Sentence | null => {
     const nameNode = nameNodeIn(now, member);
     const controller = nameNode === null ? null : controllerOf(now, nameNode);
     if (controller?.standing.kind !== "running") return sentence("hdfs/not-controlled", { member });
     return hasNoZooKeeper(now, controller) ? sentence("hdfs/no-session", { member: controller.member }) : null;
   },
-  /** The host of every NameNode shows that its failover controller is gone, so that none can make a second one active. */
+  /**
+   * Passes if the failover controller is confirmed stopped on every NameNode host, so none can make a second NameNode
+   * active.
+   */
   uncontrolled: (now): Sentence | null => {
     const left = now.nameNodes.filter((one) => controllerOf(now, one)?.standing.kind !== "stopped");
     const members = [...left.map(({ member }) => member), ...strangeNameNodes(now, false)].join(", ");
@@ -121,23 +137,30 @@ export const {
     const daemon = daemonIn(now, member);
     const kind = daemon?.standing.kind;
     const isRunning = kind === "running" || kind === "active" || kind === "standby" || kind === "observer";
-    // A JournalNode answers, and has nothing to tell before a NameNode writes to it: one that waits for it to run may be the next to be started.
+    // A JournalNode has no metrics until a NameNode writes to it. It counts as running, because that NameNode may be
+    // the next daemon to start.
     const isWaiting = daemon?.kind === "journalnode" && kind === "starting";
     return isRunning || isWaiting ? null : sentence("hdfs/does-not-run", { member });
   },
-  /** Every block has all its replicas, none of them on a DataNode that is away, so that one can be missed for a while. */
+  /**
+   * Passes if every block is fully replicated and no counted replica is on an offline DataNode, so one DataNode can
+   * safely be stopped.
+   */
   blocksWhole: (now): Sentence | null => {
     const view = fileSystemOf(now);
     if (view === null) return sentence("hdfs/no-one-active");
     const lowRedundancy = view.blocks.lowRedundancy + view.blocks.pending;
     const missing = view.blocks.missing + view.blocks.unreported;
-    // For ten minutes and more the NameNode counts the replicas of one that is gone as if they were there.
+    // The NameNode keeps counting the replicas of an offline DataNode for ten minutes or more.
     const away = dataNodesAway(now).counted;
     return missing + lowRedundancy + away.length === 0
       ? null
       : sentence("hdfs/blocks-not-whole", { missing, lowRedundancy, away: away.length });
   },
-  /** The active NameNode hears from the DataNode now; it lists one that has gone for ten minutes and more. */
+  /**
+   * Passes if the active NameNode has had a recent heartbeat from the DataNode. Being listed is not enough, because a
+   * stopped DataNode stays listed for ten minutes or more.
+   */
   heard: (now, { member }: OfMember): Sentence | null => {
     const dataNode = daemonIn(now, member);
     const name = dataNode?.kind === "datanode" && dataNode.answer.kind === "value" ? dataNode.answer.value.name : null;
@@ -147,32 +170,35 @@ export const {
     return isListed === true ? null : sentence("hdfs/not-heard", { member });
   },
   ...excludeFileChecks<HdfsSnapshot>("hdfs", (now, member) => nameNodeIn(now, member)?.excluded ?? null, listOf),
-  /** The NameNode has the blocks of the DataNode copied away, or has done so. */
+  /** Passes if the NameNode reports the DataNode as decommissioning or decommissioned. */
   emptying: (now, { member, name }: OfListed): Sentence | null =>
     stateTold(now, member, name)?.startsWith("Decommission") === true
       ? null
       : sentence("hdfs/not-emptying", { member, name }),
   inService: (now, { member, name }: OfListed): Sentence | null =>
     stateTold(now, member, name) === "In Service" ? null : sentence("hdfs/not-in-service", { member, name }),
-  /** Enough others hold what was written last, so that this JournalNode can be missed. */
+  /** Passes if the other JournalNodes that have the latest transactions form a quorum without this one. */
   journalsWithout: (now, { member }: OfMember): Sentence | null => {
     const has = journalsInSync(now).filter((one) => one.member !== member).length;
     const needs = journalQuorum(now) ?? 0;
     return has < needs ? sentence("hdfs/journals-short", { has, needs }) : null;
   },
-  /** With fewer the active NameNode would end itself at its next write. */
+  /** Without a JournalNode quorum, the active NameNode would shut down at its next write. */
   journalMajority: (now): Sentence | null => {
     const has = Math.min(journalsInSync(now).length, journalsWritten(now) ?? Infinity);
     const needs = journalQuorum(now) ?? 0;
     return has < needs ? sentence("hdfs/journals-short", { has, needs }) : null;
   },
-  /** By its count of such calls: the number of the segment changes by itself, also between a plan and its approval. */
+  /**
+   * Checks the NameNode's count of `rollEdits` calls. The segment number is unsuitable because it also advances
+   * automatically, even between planning and approval.
+   */
   rolled: (now, { member, after }: OfMember & { readonly after: number }): Sentence | null => {
     const answer = nameNodeIn(now, member)?.answer;
     if (answer?.kind !== "value") return sentence("hdfs/not-read", { member });
     return answer.value.rollsAsked > after ? null : sentence("hdfs/not-rolled", { member });
   },
-  /** It has been given transactions since it was started. */
+  /** Passes if the JournalNode has received transactions since it started. */
   takesWrites: (now, { member }: OfMember): Sentence | null => {
     const answer = now.journalNodes.find((one) => one.member === member)?.answer;
     const taken = answer?.kind === "value" ? answer.value.taken : 0;
@@ -186,22 +212,25 @@ export const {
     const answer = now.journalNodes.find((one) => one.member === member)?.answer;
     return answer?.kind === "value" ? null : (answer?.reason ?? sentence("hdfs/does-not-run", { member }));
   },
-  /** Every NameNode that it reaches has taken the list of its blocks since it was started. */
+  /** Passes if the DataNode has sent a block report to every reachable NameNode since it started. */
   reported: (now, { member }: OfMember): Sentence | null => {
     const dataNode = daemonIn(now, member);
     const answer = dataNode?.kind === "datanode" ? dataNode.answer : null;
     if (answer?.kind !== "value") return sentence("hdfs/not-reported", { member });
     const { blockReports, nameNodes } = answer.value;
-    // One that is down tells no state, and takes the list when it is back.
-    // Before 3.3.5 a DataNode reports no states; the NameNodes' own are used then.
+    // A NameNode that is down has no state and receives the block report when it returns. Before Hadoop 3.3.5 a
+    // DataNode reports no NameNode states, so the states reported by the NameNodes are used.
     const reported = nameNodes.map(({ state }) => state).filter((state) => state !== "");
     const states = reported.length > 0 ? reported : now.nameNodes.map(({ standing }) => standing.kind);
     const reached = states.filter((state) => ["active", "standby", "observer"].includes(state)).length;
     return reached > 0 && blockReports >= reached ? null : sentence("hdfs/not-reported", { member });
   },
-  /** Any one daemon could be missed: all run, a standby could take over, and every block has its replicas. */
+  /**
+   * Passes if any single daemon can be stopped safely: all are running, a standby can take over, and every block is
+   * fully replicated.
+   */
   allWell: (now): Sentence | null => whyNotWell(now),
-  /** It has written an image of the file system since that moment. */
+  /** Passes if the NameNode has written a checkpoint later than `after`. */
   checkpointed: (now, { member, after }: OfMember & { readonly after: number }): Sentence | null => {
     const answer = nameNodeIn(now, member)?.answer;
     if (answer?.kind !== "value") return sentence("hdfs/not-read", { member });

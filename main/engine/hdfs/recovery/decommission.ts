@@ -12,7 +12,10 @@ import { checks, holds, listOf, waysToName } from "./conditions";
 
 const deadlineMs = 30_000;
 
-/** What takes a DataNode out of service, and back: its line in the exclude file of every NameNode, which each then reads anew. */
+/**
+ * Describes decommissioning or recommissioning a DataNode. Both edit the exclude file of every NameNode and then have
+ * each NameNode reload it.
+ */
 interface Way {
   readonly edit: "exclude" | "include";
   readonly noUndo: "hdfs/no-undo.emptying" | "hdfs/no-undo.returned";
@@ -33,7 +36,10 @@ const back: Way = {
   holds: holds.inService,
 };
 
-/** Has a DataNode's blocks copied to the others (decommissioning), after which it can be switched off without any block losing a replica. */
+/**
+ * Decommissions a DataNode. Its blocks are replicated to other DataNodes, after which it can be shut down without
+ * losing redundancy.
+ */
 export const emptyDataNode: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/empty-datanode",
   risk: "R1",
@@ -62,7 +68,7 @@ export const emptyDataNode: RecoveryAction<HdfsSnapshot> = {
   plan: (snapshot, target) => planned(snapshot, target, out),
 };
 
-/** Takes a DataNode back into service that was emptied, or is being emptied. */
+/** Returns a decommissioned or decommissioning DataNode to service. */
 export const returnDataNode: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/return-datanode",
   risk: "R1",
@@ -92,7 +98,7 @@ export function objectionsTo(snapshot: HdfsSnapshot): readonly Sentence[] {
   const { nameNodes } = snapshot;
   const active = activeOf(snapshot);
   if (active === null) return [sentence("hdfs/no-one-active")];
-  // One that was not told would have it back in service after the next failover.
+  // An unmonitored NameNode would miss the change and put the DataNode back in service after the next failover.
   const unwatched = strangeNameNodes(snapshot, false);
   return [
     ...unwatched.map((name) => sentence("hdfs/DaemonNotFound", { service: serviceNames.namenode, name })),
@@ -109,7 +115,10 @@ function checkErasureCoding(snapshot: HdfsSnapshot, servingCount: number): reado
   return widths.includes(servingCount) ? [sentence("hdfs/too-few-for-erasure-coding", { width: servingCount })] : [];
 }
 
-/** Without room for its blocks and a host for each replica it would never be empty. */
+/**
+ * Decommissioning never finishes unless the remaining DataNodes have enough free space and are at least as many as the
+ * replication factor.
+ */
 export function whyNoPlace({
   left,
   replication,
@@ -135,7 +144,7 @@ function planned(snapshot: HdfsSnapshot, target: string, way: Way): PlannedSteps
   });
   const steps = [
     ...lists.map((one) => editStep("hdfs", holds, way.edit, one)),
-    // All have the same list before the first one reads it, so that a failover in between changes nothing.
+    // All exclude files are edited before any NameNode reloads its own, so a failover in between is harmless.
     ...lists.map((one) => refreshStep(one, way)),
   ];
   return {
@@ -143,7 +152,7 @@ function planned(snapshot: HdfsSnapshot, target: string, way: Way): PlannedSteps
     warnings: [sentence("hdfs/warning.exclude-file", { files }), sentence("hdfs/warning.include-file")],
     objections: whyOthersChange("hdfs", activeOf(snapshot)?.excluded ?? null, workersOf(snapshot), name),
     assumptions: layout("hdfs", nameNodes),
-    // The first is the headline of the result.
+    // The order is reversed because the first goal becomes the headline of the result.
     goal: steps.toReversed().flatMap(({ postconditions }) => postconditions),
   };
 }

@@ -11,18 +11,27 @@ import { checks, holds } from "./conditions";
 
 const deadlineMs = 120_000;
 
-/** The planner keeps its plan in HDFS and says where; where it finds nothing to move it ends well, without one. */
+/**
+ * The planner writes its plan to HDFS and prints the path. If there is nothing to move, it exits successfully without a
+ * plan.
+ */
 const planAndExecute = `said=$("$0" "$@" 2>&1)
 printf '%s\\n' "$said" | tail -n 20
 plan=$(printf '%s\\n' "$said" | grep -o '/system/diskbalancer/.*[.]plan[.]json' | tail -n 1)
 [ "$plan" ] && exec "$0" diskbalancer -execute "$plan"`;
 
-/** Fewer than are allowed: the planner counts as room what others keep on a disk, and so finds smaller differences. */
+/**
+ * Lower than Evenkeel's threshold, because the planner counts space used by non-HDFS files as free and so sees smaller
+ * differences.
+ */
 const plannedPoints = allowedPoints / 2;
 
 const hostOf = ({ settings }: HdfsSite): string => addressIn(settings.name, 0).host;
 
-/** Evens the volumes of one DataNode out, as after a disk was replaced. The DataNode does it by itself, as fast as its configuration allows. */
+/**
+ * Balances the volumes of one DataNode, for example after a disk replacement. The DataNode moves the data in the
+ * background at its configured rate.
+ */
 export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/start-disk-balancer",
   risk: "R1",

@@ -8,10 +8,13 @@ import { isAutomatic } from "../takeover";
 import { handOverByHand } from "./by-hand";
 import { checks, holds } from "./conditions";
 
-/** Both controllers give each other ten seconds, and ZooKeeper's session may have to end. */
+/** Allows for the ten-second timeouts between the two failover controllers and for a ZooKeeper session to expire. */
 const deadlineMs = 60_000;
 
-/** Hands the active role over as `hdfs haadmin -failover` does: the failover controller of the one that is to be active asks the other to give it up. */
+/**
+ * Fails over like `hdfs haadmin -failover`: the target's failover controller asks the other controller to give up the
+ * active role.
+ */
 export const failover: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/failover",
   risk: "R2",

@@ -2,7 +2,7 @@ import { sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { daemonIn, type HdfsSnapshot } from "../snapshot";
 
-/** These concern one nameservice's own NameNodes. */
+/** Actions that affect only the NameNodes of one nameservice. */
 const withinNameservice = [
   "failover",
   "make-active",
@@ -15,7 +15,10 @@ const withinNameservice = [
   "check-files",
 ].map((name) => `hdfs/${name}`);
 
-/** With federation, DataNodes and JournalNodes also serve nameservices that this snapshot does not show, so no running one is changed. */
+/**
+ * Blocks recoveries that would change a running DataNode or JournalNode in a federated cluster, because those also
+ * serve nameservices outside this snapshot.
+ */
 export function limitInFederation(recovery: RecoveryAction<HdfsSnapshot>): RecoveryAction<HdfsSnapshot> {
   if (withinNameservice.includes(recovery.action)) return recovery;
   const isFederated = ({ daemons }: HdfsSnapshot): boolean =>

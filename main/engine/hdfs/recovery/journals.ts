@@ -15,22 +15,28 @@ import {
 import { dfsAdmin } from "./admin";
 import { checks, holds } from "./conditions";
 
-/** What a JournalNode measures is up to ten seconds old. */
+/** JournalNode metrics can be up to ten seconds old. */
 const deadlineMs = 60_000;
 
-/** A JournalNode is given transactions from the beginning of a segment on: this begins one, as `hdfs dfsadmin -rollEdits` does. */
+/**
+ * Builds a step that starts a new edit log segment, like `hdfs dfsadmin -rollEdits`. A JournalNode can rejoin only at
+ * the start of a segment.
+ */
 export function beginSegment(active: NameNode, taker: string): Step {
   const { member } = active;
   return {
     ...roll(active),
     title: sentence("hdfs/step.rollEdits", { member, taker }),
-    // With fewer the NameNode would end itself at it.
+    // Without a JournalNode quorum, rolling the edit log would shut the NameNode down.
     preconditions: [holds.active(member), holds.safeModeOff(member), holds.journalsWithout(taker)],
     postconditions: [holds.takesWrites(taker)],
   };
 }
 
-/** The same for its own sake: JournalNodes that were left out are written to again, and the standby can read all that was written. */
+/**
+ * Rolls the edit log, so that out-of-sync JournalNodes receive writes again and the standby can read all transactions
+ * so far.
+ */
 export const rollEdits: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/roll-edits",
   risk: "R1",
@@ -71,14 +77,17 @@ function roll({ node, site }: NameNode): Omit<Step, "title" | "preconditions" | 
   };
 }
 
-/** Why no segment can be begun for the sake of this JournalNode. */
+/** Returns the reason why the edit log cannot be rolled to bring this JournalNode back in sync, or null. */
 export function whyNoSegment(snapshot: HdfsSnapshot, taker: string): Sentence | null {
   const active = activeOf(snapshot);
   if (active === null) return sentence("hdfs/no-one-active");
   return checks.safeModeOff(snapshot, active) ?? checks.journalsWithout(snapshot, { member: taker });
 }
 
-/** Gives a JournalNode that lost its data an empty journal, marked as those of the others are. It refuses where it finds any data. */
+/**
+ * Formats a JournalNode that lost its data, using the storage info of the other JournalNodes. The JournalNode refuses
+ * if it still has any data.
+ */
 export const renewJournal: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/renew-journal",
   risk: "R2",
@@ -88,7 +97,7 @@ export const renewJournal: RecoveryAction<HdfsSnapshot> = {
   objections: (snapshot) => (snapshot.journalNodes.some(isEmptied) ? [] : [sentence("hdfs/no-journal-empty")]),
   targets: (snapshot) =>
     snapshot.journalNodes.filter(isEmptied).map(({ member, site }) => {
-      // No command formats one JournalNode alone.
+      // Kerberos requires the `hdfs` command, which cannot format a single JournalNode.
       if (site.settings.kerberos) return { target: member, objections: [sentence("hdfs/needs-ticket")] };
       const reason = whyNoSegment(snapshot, member) ?? (markOf(snapshot) === null ? sentence("hdfs/no-mark") : null);
       return { target: member, objections: reason === null ? [] : [reason] };
@@ -121,20 +130,20 @@ function planned(snapshot: HdfsSnapshot, target: string): PlannedSteps {
   };
 }
 
-/** The mark that all JournalNodes have which hold what was written last; null where they differ, or none tells it. */
+/** Returns the storage info shared by all in-sync JournalNodes; null if they disagree or none reports it. */
 function markOf(snapshot: HdfsSnapshot): JournalMark | null {
   const marks = journalsInSync(snapshot).map(({ answer }) => (answer.kind === "value" ? answer.value.mark : null));
   const [first = null, ...others] = marks;
   return others.every((one) => JSON.stringify(one) === JSON.stringify(first)) ? first : null;
 }
 
-/** As a NameNode tells it to its JournalNodes when a file system is made. */
+/** Builds the format RPC that a NameNode sends to its JournalNodes when a file system is created. */
 function format(
   { site }: JournalNode,
   mark: JournalMark & { readonly blockPoolId: string; readonly version: string },
 ): Effect {
   const storage = {
-    // A negative number goes as the four bytes that it has in memory.
+    // The negative layout version is sent as an unsigned 32-bit integer (two's complement).
     1: mark.layoutVersion + 2 ** 32,
     2: mark.namespaceId,
     3: mark.clusterId,
@@ -148,7 +157,7 @@ function format(
     request: {
       1: { 1: journalOf(site) },
       2: { 1: mark.version, 2: 0, 3: mark.blockPoolId, 4: storage, 5: mark.version },
-      // Without force: one that has data refuses.
+      // The force flag is off, so a JournalNode that has data rejects the request.
       4: 0,
     },
   };

@@ -10,7 +10,10 @@ import { objectionsTo, whyNoPlace, workersOf } from "./decommission";
 
 const turnedAwayMs = 10_000;
 
-/** Has every NameNode read the lists of DataNodes that somebody else has changed, and says before what follows from them. */
+/**
+ * Makes every NameNode reload include and exclude files that were edited outside Evenkeel. The plan shows the effect
+ * beforehand.
+ */
 export const refreshNodes: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/refresh-nodes",
   risk: "R2",
@@ -45,7 +48,7 @@ function planned(snapshot: HdfsSnapshot): PlannedSteps {
       reason: sentence("hdfs/no-undo.lists"),
     },
   }));
-  // One that the include file no longer names is turned away at its next heartbeat, and ends.
+  // A DataNode that was removed from the include file is rejected at its next heartbeat and shuts down.
   const stay = snapshot.dataNodes
     .filter((one) => checks.runs(snapshot, one) === null)
     .map(({ member }) => holds.runs(member));

@@ -17,10 +17,10 @@ import {
 import { checks, holds } from "./conditions";
 import { beginSegment, whyNoSegment } from "./journals";
 
-/** A NameNode reads its whole image before it answers, which takes minutes on a large file system. */
+/** A NameNode loads its entire fsimage before it responds, which takes minutes on a large file system. */
 export const daemonSteps = processSteps("hdfs", holds, { stopMs: 100_000, startMs: 600_000 });
 
-/** Stops one daemon and starts it again, or starts one that is stopped, or ends one that hangs and starts it. */
+/** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/restart-daemon",
   risk: "R2",
@@ -65,7 +65,8 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
       ...(daemon.kind === "datanode" && active !== null ? [holds.heard(target)] : []),
       ...(isThere && daemon === active ? [holds.safeModeOff(target)] : []),
     ];
-    // Otherwise it is given nothing for up to two minutes. The start of a dead one must not hang on a Kerberos ticket.
+    // Rolls the edit log, or the JournalNode would receive no writes for up to two minutes. With Kerberos this is
+    // skipped for a JournalNode that is down, so that starting it does not depend on a ticket.
     const segment =
       daemon.kind === "journalnode" &&
       active !== null &&
@@ -85,7 +86,7 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
   },
 };
 
-/** What the operator should know before a NameNode is stopped or started. */
+/** Lists the warnings shown before a NameNode is stopped or started. */
 export function listNameNodeWarnings(snapshot: HdfsSnapshot, { member, standing }: AnyDaemon): readonly Sentence[] {
   const count = findEditsBacklog(snapshot);
   const slowStart = count === null ? [] : [sentence("hdfs/warning.slow-start", { member, count })];
@@ -95,7 +96,7 @@ export function listNameNodeWarnings(snapshot: HdfsSnapshot, { member, standing 
   return [sentence(code, { member }), ...slowStart];
 }
 
-/** What must be so right before a running daemon is stopped. */
+/** Lists the conditions that must be true immediately before a running daemon is stopped. */
 function safeTo(snapshot: HdfsSnapshot, { kind, member, standing }: AnyDaemon): readonly Condition[] {
   const active = activeOf(snapshot);
   switch (kind) {
@@ -123,7 +124,7 @@ function objectionsTo(snapshot: HdfsSnapshot, daemon: AnyDaemon): readonly Sente
     return [...always, sentence("hdfs/of-another-cluster", { member })];
   const needs = journalQuorum(snapshot) ?? 0;
   const has = journalCount(snapshot) - journalsGone(snapshot).length;
-  // It would end itself again.
+  // Without a JournalNode quorum, the NameNode would shut down again.
   if (daemon.kind === "namenode" && has < needs) return [...always, sentence("hdfs/journals-short", { has, needs })];
   if (standing.kind === "stopped" || standing.kind === "hung") return always;
   const reason = whyNotStopped(snapshot, daemon);
@@ -142,13 +143,13 @@ function whyNotStopped(snapshot: HdfsSnapshot, daemon: AnyDaemon): Sentence | nu
     case "secondarynamenode":
       return null;
     case "zkfc":
-      // When it goes, its NameNode loses the active role.
+      // Stopping the active NameNode's failover controller makes that NameNode lose the active role.
       if (active === null) return sentence("hdfs/no-one-active");
       return controllerOf(snapshot, active) === daemon
         ? sentence("hdfs/controls-active", { member, active: active.member })
         : null;
     case "journalnode":
-      // The next one may be restarted right after it, and it must be written to again by then.
+      // The edit log must be rolled so that this JournalNode is in sync before the next one is restarted.
       return whyNoSegment(snapshot, member);
     case "datanode":
       return checks.blocksWhole(snapshot);
@@ -157,12 +158,15 @@ function whyNotStopped(snapshot: HdfsSnapshot, daemon: AnyDaemon): Sentence | nu
 
 const startOrder = ["journalnode", "namenode", "zkfc", "datanode", "secondarynamenode"];
 
-/** A finding of the whole cluster offers the first target: one that is down, and that the others need. */
+/** Sorts daemons that are down first, in dependency order, because a cluster-wide finding suggests the first target. */
 function turnOf({ kind, standing }: AnyDaemon): number {
   return standing.kind === "stopped" || standing.kind === "hung" ? startOrder.indexOf(kind) : startOrder.length;
 }
 
-/** The first failover controller that runs makes its own NameNode active, and knows nothing of one that was made so by force. */
+/**
+ * The active NameNode's failover controller must start first. The first controller to run activates its own NameNode,
+ * unaware of any NameNode that was forced active.
+ */
 function whyNotFirst(snapshot: HdfsSnapshot, daemon: AnyDaemon): readonly Sentence[] {
   const active = daemon.kind === "zkfc" ? activeOf(snapshot) : null;
   const first = active === null ? null : controllerOf(snapshot, active);
@@ -171,7 +175,10 @@ function whyNotFirst(snapshot: HdfsSnapshot, daemon: AnyDaemon): readonly Senten
   return [checks.controlled(snapshot, active)].filter((one) => one !== null);
 }
 
-/** Where another NameNode cannot be read the same may be so, and a person decides. */
+/**
+ * Warns about other NameNodes that are unreadable or hung. One of them may have been forced active, so the operator
+ * must decide.
+ */
 function unreadBeside(snapshot: HdfsSnapshot, daemon: AnyDaemon): readonly Sentence[] {
   if (daemon.kind !== "zkfc" || activeOf(snapshot) !== null) return [];
   return snapshot.nameNodes

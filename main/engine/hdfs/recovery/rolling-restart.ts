@@ -7,12 +7,12 @@ import { checks, holds } from "./conditions";
 import { failover } from "./failover";
 import { daemonSteps, restartDaemon, listNameNodeWarnings } from "./restart";
 
-/** The only target there is: all DataNodes. */
+/** The action has a single target: all DataNodes. */
 const everyone = "all";
 
 /**
- * Restarts every DataNode, one after the other, as after a change of their configuration. The next one is stopped only when the NameNodes have
- * the list of blocks of the one before, and every block has all its replicas.
+ * Restarts the DataNodes one at a time, for example after a configuration change. The next one is stopped only after
+ * the previous one has sent its block reports and every block is fully replicated.
  */
 export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/restart-datanodes",
@@ -51,7 +51,9 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
   },
 };
 
-/** Restarts every daemon. The active NameNode hands over and goes last, with its failover controller. */
+/**
+ * Restarts every daemon. The active NameNode fails over and is restarted last, together with its failover controller.
+ */
 export const rollingRestart = oneAfterTheOther<HdfsSnapshot>({
   action: "hdfs/rolling-restart",
   between: { holds: holds.allWell, check: checks.allWell },
@@ -75,7 +77,10 @@ export const rollingRestart = oneAfterTheOther<HdfsSnapshot>({
   },
 });
 
-/** With its failover controller in one turn: that of an active NameNode must not be left over for a run that goes on later. */
+/**
+ * Restarts a NameNode together with its failover controller, so that a resumed run never has to restart the controller
+ * of an active NameNode.
+ */
 function standbysTurn(snapshot: HdfsSnapshot, nameNode: NameNode): Turn {
   const { member, standing } = nameNode;
   const isObserver = standing.kind === "observer";
@@ -87,7 +92,7 @@ function standbysTurn(snapshot: HdfsSnapshot, nameNode: NameNode): Turn {
     plan: () => ({
       ...nothingToDo,
       steps: (isObserver ? both.toReversed() : both).flatMap((one) =>
-        // An observer returns as a standby unless it is configured otherwise, so its failover controller goes first.
+        // An observer restarts as a standby unless configured otherwise, so its failover controller is restarted first.
         daemonSteps.restart(one, [role], [holds.runs(one.member)]),
       ),
       warnings: listNameNodeWarnings(snapshot, nameNode),

@@ -7,12 +7,13 @@ import { dfsAdmin } from "./admin";
 import { checks, holds } from "./conditions";
 
 const deadlineMs = 30_000;
-/** As the protocol numbers them. */
+/** The values of SafeModeAction in the client protocol. */
 const actions = { leave: 1, enter: 2 } as const;
 
 /**
- * Ends a safe mode that nobody but a person ends, at each NameNode that is in it, as `hdfs dfsadmin -safemode leave` does: a standby that stays in
- * it cannot take over. One that waits for DataNodes ends by itself, and ending it early loses blocks.
+ * Runs the equivalent of `hdfs dfsadmin -safemode leave` on every NameNode whose safe mode must be left manually,
+ * including standbys, which cannot take over in safe mode. Safe mode that is waiting for block reports ends
+ * automatically, and leaving it early can lose blocks.
  */
 export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/leave-safe-mode",
@@ -30,7 +31,7 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const inIt = snapshot.nameNodes.filter(endsByHand);
-    // The one that takes writes comes first.
+    // The active NameNode goes first, because it accepts the writes.
     const members = [...inIt.filter((one) => one.member === target), ...inIt.filter((one) => one.member !== target)];
     return {
       steps: members.map(leave),
@@ -44,6 +45,7 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
 };
 
 /**
+ * Patterns for the safe mode messages that require manual action:
  * ```
  * It was turned on manually. Use "hdfs dfsadmin -safemode leave" to turn safe mode off.
  * Resources are low on NN. Please add or free up more resourcesthen turn off safe mode manually. …
@@ -88,7 +90,7 @@ function objectionsTo(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Sent
   const missing = (fileSystemOf(snapshot)?.blocks.missing ?? 0) + answer.value.blocks.unreported;
   const unfit = whyUnfit(nameNode.health);
   return [
-    // It would be back in it at once.
+    // A NameNode that fails its health check would re-enter safe mode immediately.
     ...(unfit === null ? [] : [sentence("hdfs/says-not-ready", { member, said: unfit })]),
     ...snapshot.nameNodes.flatMap((one) => checkFreeSpace(one) ?? []),
     ...(endsByHand(nameNode) ? [] : [sentence("hdfs/safe-mode-has-reason", { member, said: answer.value.safeMode })]),
@@ -96,7 +98,10 @@ function objectionsTo(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Sent
   ];
 }
 
-/** A NameNode that is short of space returns to safe mode within seconds. Its HA health check proves the space; otherwise its disks must. */
+/**
+ * A NameNode that is low on disk space re-enters safe mode within seconds. Uses the HA health check if it is available,
+ * and otherwise the measured free space.
+ */
 function checkFreeSpace(nameNode: NameNode): Sentence | null {
   const { member, health, freeBytes, site } = nameNode;
   if (!isInIt(nameNode, reasons.forWantOfRoom) || health?.kind === "value" || whyUnfit(health) !== null) return null;

@@ -7,12 +7,12 @@ import { checks, holds } from "./conditions";
 import { setSafeMode } from "./safe-mode";
 
 const deadlineMs = 30_000;
-/** A large file system is written for minutes. */
+/** Saving a large namespace takes minutes. */
 const saveMs = 30 * 60_000;
 
 /**
- * Writes the names of all files into a new image (a checkpoint), so that the next start has few transactions to read. It is done in safe mode,
- * which costs clients nothing at a standby.
+ * Writes a new fsimage (a checkpoint), so that the next start has few transactions to replay. This requires safe mode,
+ * which does not affect clients if the target is a standby.
  */
 export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/save-namespace",

@@ -10,12 +10,13 @@ import { toActive } from "./by-hand";
 import { checks, holds } from "./conditions";
 import { daemonSteps } from "./restart";
 
-/** After a power cut a failover controller spends a minute on time-outs before it tries its last method. */
+/** After a power failure, a failover controller spends a minute on timeouts before it tries its last fencing method. */
 const fencedWithinMs = 120_000;
 
 /**
- * For a NameNode whose host is gone, where nobody takes over by itself: there are no failover controllers, or they cannot fence without that host.
- * Nothing here proves that it is off, so a person answers for it. If it is not, the JournalNodes keep it from writing.
+ * Promotes a standby when the active NameNode's host is down and no automatic failover happens, because there are no
+ * failover controllers or they cannot fence without that host. Evenkeel cannot prove that the host is off, so the
+ * operator must confirm it. If the old NameNode is still running, the JournalNodes reject its writes.
  */
 export const takeOver: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/take-over",
@@ -82,8 +83,9 @@ function controllersLeft({ controllers }: HdfsSnapshot, lost: NameNode): readonl
 }
 
 /**
- * ZooKeeper remembers who was active last, and whoever wins the lock has to fence that one first. With that note gone the election goes on as ever, so
- * the lost one comes back as a standby; made active by force, the taker would be deposed by it.
+ * Clears ZooKeeper's record of the last active NameNode, which the next lock holder would otherwise have to fence. A
+ * normal election follows, and the lost NameNode later rejoins as a standby. Forcing the standby active instead would
+ * let the returning NameNode take the role back.
  */
 function electAnew(snapshot: HdfsSnapshot, lost: NameNode, taker: NameNode): readonly Step[] {
   const own = controllerOf(snapshot, taker);
@@ -103,7 +105,7 @@ function electAnew(snapshot: HdfsSnapshot, lost: NameNode, taker: NameNode): rea
   return [
     ...left.flatMap((one) => daemonSteps.restart(one, isSafe, []).slice(0, -1)),
     forget,
-    // The first that runs makes its NameNode the active one.
+    // The first failover controller to start makes its own NameNode active.
     daemonSteps.start(own, [holds.runs(own.member), holds.tookOver(taker.member)], "hdfs/no-undo.taken-over"),
     ...left.filter((one) => one !== own).map((one) => daemonSteps.start(one, [holds.runs(one.member)])),
   ];

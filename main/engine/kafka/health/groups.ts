@@ -10,10 +10,12 @@ type Rule = HealthRule<KafkaSnapshot>;
 type Facts = Readonly<Record<string, Fact>>;
 
 const behindWatchMs = 300_000;
-/** Consumers commit every five seconds unless told otherwise. */
+/**
+ * The minimum time without commits before a group counts as stalled. Consumers commit every five seconds by default.
+ */
 const stillSeconds = 30;
 
-/** What keeps consumers from getting on. */
+/** Health rules that detect stalled, blocked or lagging consumers. */
 export const groupRules: readonly Rule[] = [
   {
     code: "kafka/TransactionHangs",
@@ -79,7 +81,10 @@ function stillFacts({ since }: Group, still: readonly Read[]): Facts | null {
   };
 }
 
-/** It has read all that comes before an open transaction, and reads committed messages only. */
+/**
+ * Returns true if the group has consumed up to the start of an open transaction, which is where a `read_committed`
+ * consumer stops.
+ */
 function isHeldBack({ transactions }: KafkaSnapshot, { partition, at }: Read): boolean {
   return transactions.some((one) => one.partition === partition && one.startOffset === at);
 }

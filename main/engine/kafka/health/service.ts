@@ -10,11 +10,14 @@ const cluster = { kind: "cluster" } as const;
 const offsetsTopic = "__consumer_offsets";
 const internalTopics = [offsetsTopic, "__transaction_state"];
 
-/** A compacted partition of committed offsets holds a few segments of 100 MB. */
+/**
+ * The size at which an offsets partition is reported as not compacted. A compacted partition holds only a few 100 MB
+ * segments.
+ */
 const uncompactedWatchBytes = 5 * 2 ** 30;
 const uncompactedDegradedBytes = 50 * 2 ** 30;
 
-/** Whether clients can reach the data, and whether Kafka's own topics are in order. */
+/** Health rules that check whether clients can reach the data and whether Kafka's internal topics are healthy. */
 export const serviceRules: readonly Rule[] = [
   {
     code: "kafka/NoBroker",
@@ -43,7 +46,7 @@ export const serviceRules: readonly Rule[] = [
     code: "kafka/AdvertisesLoopback",
     level: "degraded",
     find: ({ servers, layout }) => {
-      // A single host may serve only its own clients.
+      // A single-host cluster may be meant for local clients only, so the finding is less severe there.
       const isSingleHost = new Set(servers.map(({ node }) => node)).size === 1;
       return servers.flatMap(({ member, nodeId, misadvertised }): readonly Detection[] => {
         const subject = { kind: "member", member } as const;
@@ -54,7 +57,8 @@ export const serviceRules: readonly Rule[] = [
           ];
         }
         const address = layout?.brokers.find(({ id }) => id === nodeId)?.host ?? "";
-        // If every broker has a loopback address there, Evenkeel reads through a listener for local use.
+        // Report nothing if all brokers advertise loopback addresses, because Evenkeel is then reading through a
+        // listener meant for local use.
         if (layout === null || !isLoopback(address) || layout.brokers.every(({ host }) => isLoopback(host))) return [];
         return [{ subject, facts: { member, address }, evidence: [layout.from.layout.evidence.id] }];
       });

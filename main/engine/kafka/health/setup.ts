@@ -8,7 +8,7 @@ import { firstOf } from "../told";
 
 type Rule = HealthRule<KafkaSnapshot>;
 
-/** How the cluster is set up, where that will matter one day. */
+/** Health rules for configuration problems that may cause trouble later. */
 export const setupRules: readonly Rule[] = [
   markUnmonitoredRule(
     ofCluster("kafka/ServersUnwatched", (snapshot) => {
@@ -37,7 +37,7 @@ export const setupRules: readonly Rule[] = [
   ofCluster("kafka/UpgradeNotFinalized", (snapshot) => {
     const told = versionsIn(snapshot);
     const [first] = told;
-    // One that does not tell may be the one that is not upgraded yet.
+    // Require a version from every server, because a server that reports none may not be upgraded yet.
     if (first === undefined || told.length < snapshot.servers.length) return null;
     const { release, finalized } = first;
     if (finalized === null || finalized === release) return null;

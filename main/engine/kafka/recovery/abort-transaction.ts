@@ -9,7 +9,10 @@ import { holds } from "./judges";
 
 const abortMs = 30_000;
 
-/** Writes into one partition the end that a transaction will never get from its coordinator. Whoever reads committed messages goes on then. */
+/**
+ * Writes an abort marker to one partition for a transaction that its coordinator will never complete. This unblocks
+ * `read_committed` consumers.
+ */
 export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/abort-transaction",
   risk: "R3",
@@ -50,7 +53,7 @@ function objectionsTo({ standing, partition }: OpenTransaction): readonly Senten
   return standing.kind === "open" ? [sentence("kafka/transaction-open", { partition, name: standing.name })] : [];
 }
 
-/** What tells it from a later one of the same producer. */
+/** Returns the fields that distinguish this transaction from a later one by the same producer. */
 const named = ({ partition, producerId, startOffset }: HangingTransaction) => ({ partition, producerId, startOffset });
 
 function abortStep(leader: Server, transaction: HangingTransaction): Step {
@@ -60,7 +63,7 @@ function abortStep(leader: Server, transaction: HangingTransaction): Step {
     producerEpoch,
     transactionResult: false,
     topics: [{ name: topic, partitionIndexes: [index] }],
-    // Where no end was ever written there, any is taken.
+    // If no marker was ever written to the partition, the broker accepts any coordinator epoch.
     coordinatorEpoch: Math.max(0, coordinatorEpoch),
   };
   return {

@@ -9,7 +9,10 @@ import { checks, holds } from "./judges";
 import { movePlan } from "./moves";
 import { electStep } from "./steps";
 
-/** Lets others lead what a broker leads, as while it is slow. It keeps its copies, and no data are moved. */
+/**
+ * Moves partition leadership off a broker, for example while it is slow. The broker keeps its replicas and no data is
+ * moved.
+ */
 export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/demote-broker",
   risk: "R2",
@@ -34,7 +37,7 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
     if (all.length === 0) return { ...nothingToDo, objections: stays };
     const moves = all.filter(({ replicas, to }) => replicas[0] !== to[0]);
     const places = snapshot.layout.brokers.map(({ id, rack }) => ({ id, rack, roomBytes: 0 }));
-    // Where it only stands in for others, an election is all that is needed.
+    // If the broker is not the preferred leader of any affected partition, a preferred leader election is enough.
     const plan =
       moves.length === 0
         ? { ...nothingToDo, steps: [electStep(speaker, null)] }

@@ -5,10 +5,13 @@ import { notPreferred, speakerIn, type KafkaSnapshot } from "../snapshot";
 import { holds } from "./judges";
 import { electStep } from "./steps";
 
-/** The only target there is: all partitions that another than their preferred leader leads. */
+/** The only target: all partitions that are not led by their preferred replica. */
 const everyone = "all";
 
-/** Gives partitions back to the first of their replicas, which is how leaders are meant to be spread; no data are moved. */
+/**
+ * Returns each partition's leadership to its first replica, which restores the intended distribution of leaders. No
+ * data is moved.
+ */
 export const electPreferred: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/elect-preferred",
   risk: "R2",

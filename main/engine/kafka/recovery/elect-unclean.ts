@@ -8,14 +8,17 @@ import { toldOf } from "../told";
 import { checks, holds } from "./judges";
 import { electCall, electMs } from "./steps";
 
-/** No topic can have this name. */
+/** The target that selects all topics. `*` is not a valid topic name. */
 const everyTopic = "*";
 
-/** Lets a replica that is not in sync lead a topic's offline partitions. What it lacks is lost for good, also when the old leader comes back. */
+/**
+ * Elects out-of-sync replicas as leaders of a topic's offline partitions. Messages that those replicas lack are lost
+ * permanently, even if the old leader comes back.
+ */
 export const electUnclean: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/elect-unclean",
   risk: "R3",
-  // Never the button beside a finding: a person chooses which topic may lose messages.
+  // This action is never suggested for a finding, because the operator must choose which topic may lose messages.
   answers: [],
   verifyWithinMs: 30_000,
 
@@ -84,7 +87,10 @@ function objectionsTo(snapshot: KafkaSnapshot, elected: readonly Offline[]): rea
   return holdersOf(snapshot, elected).flatMap((member) => checks.notComingBack(snapshot, { member }) ?? []);
 }
 
-/** A lower bound: what came after the last thing that tells of the old leader nobody knows. So nothing is ever called lossless. */
+/**
+ * Builds the data loss warnings. The count is a lower bound, because writes after the old leader's last known offset
+ * are unknown. An election is therefore never described as lossless.
+ */
 function lossOf(elected: readonly Offline[]): readonly Sentence[] {
   const lostOf = ({ knownEnd, copies: [heir] }: Offline): number => Math.max(0, knownEnd - (heir?.end ?? Infinity));
   const counted = elected.filter((one) => lostOf(one) > 0);

@@ -5,7 +5,10 @@ import { hungPid, layout, nothingToDo } from "../../shared/member-process";
 import { heldBy, serverIn, type KafkaSnapshot } from "../snapshot";
 import { checks } from "./judges";
 
-/** Ends a server that hangs and leaves it stopped, as where its disk is dying: clients that wait for it give it up at once. */
+/**
+ * Kills a hung server and leaves it stopped, for example if its disk is failing. Clients stop waiting for it
+ * immediately.
+ */
 export const endHungServer: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/end-hung-server",
   risk: "R2",

@@ -12,13 +12,13 @@ import { kafkaVoting, keepsUp } from "../quorum";
 import { controllersOf, heldBy, notPreferred, serverIn, type KafkaSnapshot } from "../snapshot";
 import { checkZooKeeperController } from "./zookeeper-mode";
 
-/** Partitions that get other replicas, as `placementText` writes them. */
+/** The partitions being reassigned and their replicas, in the format of `placementText`. */
 interface OfPlacement {
   readonly count: number;
   readonly placement: string;
 }
 
-/** Settings that slow copies down, as JSON. */
+/** The replication throttle settings, as JSON. */
 interface OfThrottles {
   readonly settings: string;
 }
@@ -36,7 +36,7 @@ interface OfDirectory extends OfMember {
 const voting = votingChecks("kafka", kafkaVoting);
 const serving = ["broker", "controller", "combined"];
 
-/** What the recoveries of Kafka ask of its servers. */
+/** The preconditions and postconditions used by Kafka's recovery actions. */
 export const {
   holds,
   checks,
@@ -49,14 +49,17 @@ export const {
     [...serving, "fenced"].includes(serverIn(now, member)?.standing.kind ?? "")
       ? null
       : sentence("kafka/does-not-run", { member }),
-  /** The controllers have taken it into service, which only a look at the partitions tells of a broker. A controller answers long before it has joined. */
+  /**
+   * Passes when the server is in service. A broker must appear in the cluster metadata. A controller must have caught
+   * up, because it responds long before it has joined the quorum.
+   */
   serves: (now, { member }: OfMember) => {
     const server = serverIn(now, member);
     if (server === null || !serving.includes(server.standing.kind)) return sentence("kafka/does-not-serve", { member });
     if (server.site.settings.isBroker) return now.layout === null ? sentence("kafka/partitions-untold") : null;
     return keepsUp(now, server.nodeId) ? null : sentence("kafka/does-not-serve", { member });
   },
-  /** No partition stops taking writes, or serving at all, while this one is away. */
+  /** Passes if no partition would reject writes or go offline while this server is down. */
   writesWithout: (now, { member }: OfMember) => {
     const server = serverIn(now, member);
     if (server === null || !server.site.settings.isBroker) return null;
@@ -66,7 +69,7 @@ export const {
     const count = heldBy(now, server.nodeId).dependent;
     return count === 0 ? null : sentence("kafka/partitions-depend", { member, count });
   },
-  /** Whatever these brokers are doing, all others are in sync, and enough for every partition to take writes. */
+  /** Passes if all brokers outside this rack are in sync and are enough for every partition to accept writes. */
   rackSpared: (now, { members }: { readonly members: string }): Sentence | null => {
     if (now.layout === null) return sentence("kafka/partitions-untold");
     const own = new Set(members.split(", ").map((member) => serverIn(now, member)?.nodeId));
@@ -87,7 +90,10 @@ export const {
     const count = now.partitions.filter(({ lacking }) => lacking.length > 0).length;
     return count === 0 ? checkZooKeeperController(now) : sentence("kafka/some-lacking", { count });
   },
-  /** A broker that is being emptied may be dead: its copies are made anew. */
+  /**
+   * Ignores out-of-sync replicas on the given broker, because a broker being drained may be dead. Its replicas are
+   * recreated elsewhere.
+   */
   noneLackingElsewhere: (now, { member }: OfMember) => {
     if (now.layout === null) return sentence("kafka/partitions-untold");
     const nodeId = serverIn(now, member)?.nodeId;
@@ -105,7 +111,7 @@ export const {
     const count = misplaced(now, placement, ({ leader }) => leader >= 0 && leader !== nodeId).length;
     return count === 0 ? null : sentence("kafka/still-leads", { member, count });
   },
-  /** Of each partition the placement names the one broker that an unclean election would make its leader. */
+  /** Passes if an unclean election would still choose the broker that the placement names for each partition. */
   wouldLead: (now, { placement }: OfPlacement) => {
     if (now.layout === null) return sentence("kafka/partitions-untold");
     const heirs = new Set(now.offline.map((one) => `${nameOfPartition(one)}:${one.copies[0]?.id}`));
@@ -116,7 +122,10 @@ export const {
     const count = misplaced(now, placement, ({ leader }) => leader >= 0).length;
     return count === 0 ? null : sentence("kafka/still-offline", { count });
   },
-  /** What it has is not about to come back: it is not starting, nor merely cut off from the controllers. */
+  /**
+   * Passes if the server is not about to return with its data: it is neither starting nor merely cut off from the
+   * controllers.
+   */
   notComingBack: (now, { member }: OfMember) =>
     ["fenced", "refusing", "silent"].includes(serverIn(now, member)?.standing.kind ?? "")
       ? sentence("kafka/may-come-back", { member })
@@ -127,13 +136,18 @@ export const {
     if (moving.kind !== "value") return moving.reason;
     return moving.value.size === 0 ? null : sentence("kafka/moving-already", { count: moving.value.size });
   },
-  /** The controllers know of it: while data are copied the replicas that are to go stand behind the new ones. */
+  /**
+   * Passes once the controllers have accepted the reassignment. While data is copied, the replicas to be removed are
+   * listed after the new ones.
+   */
   assigned: (now, { placement, count }: OfPlacement) =>
     missingOf(now, placement, count, ({ replicas }, wanted) => `${replicas.join(",")},`.startsWith(`${wanted},`)),
-  /** Exactly there: the replicas that are to go leave when the new ones are in sync. */
+  /**
+   * Passes when the replicas match the placement exactly. Kafka removes the old replicas once the new ones are in sync.
+   */
   placed: (now, { placement, count }: OfPlacement) =>
     missingOf(now, placement, count, ({ replicas }, wanted) => replicas.join(",") === wanted),
-  /** Only a leader sends copies. */
+  /** Passes if every partition has a leader, because replicas are copied only from the leader. */
   led: (now, { placement }: OfPlacement) => {
     if (now.layout === null) return sentence("kafka/partitions-untold");
     const count = misplaced(now, placement, ({ leader }) => leader >= 0).length;
@@ -148,7 +162,7 @@ export const {
     if (found?.standing.kind === "unsettled") return found.standing.reason;
     return sentence("kafka/transaction-not-hanging", { partition: wanted.partition });
   },
-  /** Only the partition's leader tells it. */
+  /** Passes when the partition's leader, the only broker that can report it, no longer lists the transaction. */
   transactionEnded: (now, wanted: OfTransaction) => {
     const { partition } = wanted;
     if (now.layout === null) return sentence("kafka/partitions-untold");
@@ -177,7 +191,7 @@ export const {
     const isItsOwn = found.clusterId === clusterId && Number(found.nodeId) === serverIn(now, member)?.nodeId;
     return found.holds === "formatted" && isItsOwn ? null : sentence("kafka/not-formatted", { member, path });
   },
-  /** Nothing slows copies down, whoever set it. */
+  /** Passes if no replication throttle is set, by Evenkeel or any other tool. */
   noThrottle: (now) => whyNotGone(now, "any"),
 });
 

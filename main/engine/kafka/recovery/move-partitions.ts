@@ -9,10 +9,13 @@ import { emptied, evened, isUneven, relieved, type Spread } from "../spread";
 import { checks, holds } from "./judges";
 import { movePlan } from "./moves";
 
-/** The only target there is: all partitions. */
+/** The only target of a rebalance: all partitions. */
 export const everyPartition = "all";
 
-/** Leaves nothing on a broker, before it is shut down for longer or for good. Of one that is dead already the others make the copies anew. */
+/**
+ * Moves all replicas off a broker before a long or permanent shutdown. If the broker is already dead, its replicas are
+ * recreated from the other brokers.
+ */
 export const emptyBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/empty-broker",
   risk: "R2",
@@ -36,10 +39,10 @@ export const emptyBroker: RecoveryAction<KafkaSnapshot> = {
   },
 };
 
-/** A broker that holds so much more data than the mean is worth the copying. */
+/** A broker is worth offloading if it holds more than this multiple of the mean data size. */
 const heavy = 1.2;
 
-/** Takes data off a broker whose disk fills up while others have room. */
+/** Moves data off a broker whose disk is filling up while other brokers have space. */
 export const relieveBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/relieve-broker",
   risk: "R2",
@@ -69,7 +72,10 @@ export const relieveBroker: RecoveryAction<KafkaSnapshot> = {
   },
 };
 
-/** Gives each broker as many partitions as the others, and as many to lead: a new broker gets none by itself. */
+/**
+ * Balances replicas and leaders across all brokers. Kafka does not move existing partitions to a new broker
+ * automatically.
+ */
 export const spreadPartitions: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/spread-partitions",
   risk: "R2",
@@ -88,7 +94,7 @@ export const spreadPartitions: RecoveryAction<KafkaSnapshot> = {
   plan: (snapshot) => planOf(snapshot, evened),
 };
 
-/** What speaks against moving anything at all. */
+/** Lists the blockers that prevent any partition reassignment. */
 function mayNotMove(snapshot: KafkaSnapshot): readonly Sentence[] {
   if (snapshot.layout === null) return [sentence("kafka/partitions-untold")];
   const places = placesIn(snapshot);
@@ -100,7 +106,9 @@ function mayNotMove(snapshot: KafkaSnapshot): readonly Sentence[] {
   ].filter((one) => one !== null);
 }
 
-/** Only what is quickly seen: whether there are racks and room for all is found out with the plan. */
+/**
+ * Lists only the blockers that are cheap to check. Rack and disk space constraints are checked when the plan is built.
+ */
 function objectionsTo(snapshot: KafkaSnapshot, { member, nodeId }: Server, lacking: number): readonly Sentence[] {
   const { replicas, everywhere, lackingAlone, leaderless } = heldBy(snapshot, nodeId);
   if (snapshot.layout !== null && replicas === 0) return [sentence("kafka/empty-already", { member })];

@@ -10,12 +10,12 @@ import { holds } from "./judges";
 import { electCall, electStep } from "./steps";
 import { removeThrottles, setThrottles, throttlesFor } from "./throttles";
 
-/** Of each broker and each way: less than half of what a link of 1 Gbit/s carries. */
+/** The replication throttle per broker and direction: less than half of a 1 Gbit/s link. */
 const copyBytesPerSecond = 50 << 20;
-/** A run can be looked at and stopped after each part. */
+/** The number of moves per batch. A run can be reviewed and stopped after each batch. */
 const partMoves = 50;
 const tellMs = 60_000;
-/** At that speed a large partition may need a day. */
+/** At the throttled rate, a large partition may take a day to copy. */
 const copyMs = 24 * 3_600_000;
 
 type Placement = Pick<Placed, "topic" | "index" | "replicas">;
@@ -29,8 +29,8 @@ const factsOf = (partitions: readonly Placement[]): { readonly count: number; re
 });
 
 /**
- * Copies at a limited speed, part by part, and ends with the limit gone and the preferred leaders leading; all of it can be taken back.
- * `complete`: which copies have to be there before more are made.
+ * Builds a plan that copies replicas in throttled batches, then removes the throttle and elects the preferred leaders.
+ * The whole plan can be rolled back. `complete` is the in-sync condition that must hold before each batch.
  */
 export function movePlan(
   by: Server,
@@ -56,7 +56,7 @@ export function movePlan(
   };
 }
 
-/** No replicas: its move is cancelled. */
+/** A partition's new replicas. Null replicas cancel its reassignment. */
 type Assignment = Omit<Placement, "replicas"> & { readonly replicas: readonly number[] | null };
 
 function assign(by: Server, partitions: readonly Assignment[]): KafkaCall {
@@ -74,8 +74,9 @@ function assign(by: Server, partitions: readonly Assignment[]): KafkaCall {
 }
 
 /**
- * Taken back in two requests. A move that is merely cancelled may leave another replica as the preferred leader. One that is merely given its former
- * replicas never ends (4.4): the new replica is then both to be added and to be removed.
+ * Builds a reassignment step whose rollback cancels the move and then assigns the former replicas. Cancelling alone may
+ * change the preferred leader. Assigning alone never finishes (4.4), because the new replica is then marked as both
+ * adding and removing.
  */
 function moveStep(by: Server, part: readonly Move[]): Step & { readonly undo: { readonly kind: "by" } } {
   const count = part.length;
@@ -94,14 +95,16 @@ function moveStep(by: Server, part: readonly Move[]): Step & { readonly undo: { 
       node: by.node,
       effect: { kind: "calls", calls: [assign(by, cancelled), assign(by, part)] },
       deadlineMs: copyMs,
-      // What is copied back to a broker that is gone would be waited for all day.
+      // Check the former brokers first, because a rollback to a broker that is down would wait for the whole timeout.
       preconditions: [holds.room(factsOf(part))],
       postconditions: [holds.placed(factsOf(part))],
     },
   };
 }
 
-/** Where no data are copied another order is there at once, and so is the former one. */
+/**
+ * Builds a step that only reorders replicas. No data is copied, so the change and its rollback take effect immediately.
+ */
 function orderStep(by: Server, part: readonly Move[]): Step {
   const { undo, ...step } = moveStep(by, part);
   const calls = [assign(by, part), electCall(by, null)] as const;
@@ -111,8 +114,8 @@ function orderStep(by: Server, part: readonly Move[]): Step {
 }
 
 /**
- * The controllers are told, and then it is waited for: that step changes nothing, so a person can end it at any moment. Before each part it is
- * looked again whether it may be copied, because those before it may have taken days.
+ * Builds one step that submits a batch and one that waits for it. The wait changes nothing, so an operator can stop it
+ * at any time. The preconditions are rechecked for each batch, because earlier batches may have taken days.
  */
 function copySteps(by: Server, part: readonly Move[], complete: Condition): readonly Step[] {
   const { preconditions, ...move } = moveStep(by, part);
@@ -120,7 +123,7 @@ function copySteps(by: Server, part: readonly Move[], complete: Condition): read
     {
       ...move,
       preconditions: [...preconditions, holds.led(factsOf(part)), holds.room(factsOf(thenOf(part)))],
-      // A replica that falls behind for a moment is no reason to end the run.
+      // Wait for this condition instead of failing, because a briefly lagging replica should not end the run.
       awaited: [complete],
     },
     {
@@ -136,7 +139,10 @@ function copySteps(by: Server, part: readonly Move[], complete: Condition): read
   ];
 }
 
-/** The steps that begin and end the limit. What is taken back is copied under it too; then it goes, and the former leaders are elected last. */
+/**
+ * Builds the steps that set and remove the throttle. A rollback also copies under the throttle, then removes it and
+ * finally elects the former leaders.
+ */
 function limited(by: Server, copied: readonly Move[]): readonly [begin: Step, end: Step] {
   const throttles = throttlesFor(copied, copyBytesPerSecond);
   const settings = JSON.stringify(throttles);

@@ -7,11 +7,14 @@ import { byBroker, throttlesIn } from "../throttle";
 import { checks, holds } from "./judges";
 import { removeThrottles, setThrottles } from "./throttles";
 
-/** The only target there is: all brokers and topics. */
+/** The only target: all brokers and topics. */
 const everywhere = "all";
 const tellMs = 60_000;
 
-/** Removes what a tool has set to move partitions slowly and never took away, as Kafka's own does where nobody lets it verify. */
+/**
+ * Removes a replication throttle left behind by a reassignment. Kafka's own tool leaves one behind unless it is run
+ * again with --verify.
+ */
 export const removeThrottle: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/remove-throttle",
   risk: "R1",

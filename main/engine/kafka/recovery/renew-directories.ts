@@ -10,7 +10,7 @@ import { serverSteps } from "./steps";
 
 const formatMs = 30_000;
 
-/** Takes log directories into use again that a broker has given up, once their disk is mended or another is in its place. */
+/** Brings a broker's failed log directories back online after their disk has been repaired or replaced. */
 export const renewDirectories: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/renew-directories",
   risk: "R2",
@@ -37,7 +37,7 @@ export const renewDirectories: RecoveryAction<KafkaSnapshot> = {
     const unknown = paths.filter((path) => !onDisk.value.some((one) => one.path === path));
     const objections = [
       ...unknown.map((path) => sentence("kafka/directory-unknown", { member, path })),
-      // The broker reads them all when it starts, and does not start with one that it cannot use.
+      // Check all directories, because the broker reads them all at startup and does not start if one is unusable.
       ...onDisk.value.flatMap((one) => whyUnusable(server, clusterId, one) ?? []),
     ];
     if (objections.length > 0) return { ...nothingToDo, objections };
@@ -74,7 +74,7 @@ function objectionsTo(snapshot: KafkaSnapshot, server: Server): readonly Sentenc
   return [...controlObjections("kafka", server), ...risks.filter((one) => one !== null)];
 }
 
-/** Why a broker would not start with a directory as it lies there, or would fill the wrong disk. */
+/** Returns a blocker if the broker would not start with this directory, or would fill the wrong disk. */
 function whyUnusable({ member, nodeId }: Server, clusterId: string, found: DirectoryOnDisk): Sentence | null {
   const { path, missingMount } = found;
   if (missingMount !== null) return sentence("kafka/directory-not-mounted", { member, path, mount: missingMount });
@@ -94,7 +94,7 @@ function whyUnusable({ member, nodeId }: Server, clusterId: string, found: Direc
   }
 }
 
-/** A disk that is not mended yet would cost a restart for nothing. */
+/** Builds a step that tests writing to the directory, to avoid a pointless restart if the disk is still broken. */
 function tryStep({ member, node, site }: Server, path: string): Step {
   const script = ': >"$1/.evenkeel-tries" && rm "$1/.evenkeel-tries"';
   return {
@@ -110,8 +110,8 @@ function tryStep({ member, node, site }: Server, path: string): Step {
 }
 
 /**
- * What Kafka's own tool writes into a new directory, without a JVM; the broker adds the directory's own number when it starts. Under its name only
- * when it is whole: with half of it no broker starts.
+ * Builds a step that writes `meta.properties` as Kafka's storage tool would, without starting a JVM. The broker adds
+ * the directory ID at startup. The file is written atomically, because a partial file prevents startup.
  */
 function formatStep({ member, node, site, nodeId }: Server, path: string, clusterId: string): Step {
   const script =

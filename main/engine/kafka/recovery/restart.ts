@@ -6,7 +6,10 @@ import { serverIn, type KafkaSnapshot, type Server, isControllerConfirmed } from
 import { checks, holds } from "./judges";
 import { serverSteps } from "./steps";
 
-/** Stops one server and starts it again where nothing depends on it, starts one that is stopped, or ends one that hangs and starts it. */
+/**
+ * Restarts a running server if the cluster can tolerate it, starts a stopped server, or kills and restarts a hung
+ * server.
+ */
 export const restartServer: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/restart-server",
   risk: "R2",
@@ -23,7 +26,7 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
   plan: (snapshot, target) => {
     const server = serverIn(snapshot, target);
     if (server === null) return nothingToDo;
-    // With nobody leading the controllers, a server that is started can only wait for the others.
+    // Without an active controller, a started server can only wait for the others, so require only that it runs.
     const back =
       snapshot.quorum === null && !isControllerConfirmed(snapshot) ? holds.runs(target) : holds.serves(target);
     const isGone = server.standing.kind === "stopped" || server.standing.kind === "hung";
@@ -38,7 +41,10 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
   },
 };
 
-/** The first target is offered against a lost quorum, which the start of a broker would not mend. */
+/**
+ * Returns true for a controller while the quorum is lost. Controllers are listed first because the first target is the
+ * one suggested, and starting a broker would not restore the quorum.
+ */
 function isMissed({ quorum }: KafkaSnapshot, { site }: Server): boolean {
   return quorum === null && site.settings.controllerPort !== 0;
 }

@@ -7,10 +7,13 @@ import { firstOf } from "../told";
 import { checks, holds } from "./judges";
 import { electStep, patientSteps } from "./steps";
 
-/** The only target there is: all brokers and controllers. */
+/** The only target: all brokers and controllers. */
 const everyone = "all";
 
-/** Restarts every server, one after the other, the leading controller last; the next is stopped only while no partition lacks a replica. */
+/**
+ * Restarts the servers one at a time, with the active controller last. A server is stopped only if no partition is
+ * under-replicated.
+ */
 export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/rolling-restart",
   risk: "R2",
@@ -38,7 +41,10 @@ export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
     ),
 };
 
-/** The same, but the brokers of one rack catch up side by side. Controllers go one by one, for their majority. */
+/**
+ * A rolling restart in which the brokers of each rack catch up concurrently. Controllers are still restarted one at a
+ * time to keep their majority.
+ */
 export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
   ...rollingRestart,
   action: "kafka/rolling-restart-by-rack",
@@ -48,7 +54,7 @@ export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
       : [sentence("kafka/no-shared-rack")],
   plan: (snapshot) => {
     const racks = racksIn(snapshot);
-    // Here and not in every cycle: it takes a walk over all partitions for each rack.
+    // Check this only when planning and not on every poll, because it scans all partitions for each rack.
     const objections = racks.flatMap((rack) =>
       rack.length > 1 ? (checks.rackSpared(snapshot, namesIn(rack)) ?? []) : [],
     );
@@ -62,7 +68,8 @@ function planOf(snapshot: KafkaSnapshot, batches: readonly (readonly Server[])[]
   if (speaker === null) return nothingToDo;
   const unwatched = unwatchedIn(snapshot);
   const leftOut = unwatched.length === 0 ? [] : [sentence("kafka/warning.unwatched", { members: firstOf(unwatched) })];
-  // With ZooKeeper the election must go to the controller, and which broker that will be is not known yet.
+  // Skip the final election in ZooKeeper mode. It must be sent to the controller, and which broker that will be is not
+  // yet known.
   const elects = !usesZooKeeper(snapshot);
   return {
     steps: [...batches.flatMap(stepsOf), ...(elects ? [electStep(speaker, null)] : [])],
@@ -84,7 +91,7 @@ function stepsOf(batch: readonly Server[], batchAt: number): readonly Step[] {
       batch.length > 1
         ? [holds.rackSpared(namesIn(batch)), ...batch.slice(0, at).map((one) => holds.runs(one.member))]
         : [holds.noneLacking(), holds.majorityWithout(member), holds.writesWithout(member)];
-    // The very first is waited for too: what keeps it from serving shall reach no other.
+    // Also wait for the very first server to serve, so that a startup problem does not spread to other servers.
     const back = server === batch.at(-1) || batchAt + at === 0 ? allBack : [holds.runs(member)];
     return turnOf(member, [patientSteps.stop(server, isSafe), patientSteps.start(server, back)]);
   });
@@ -102,7 +109,7 @@ function risksWithout(snapshot: KafkaSnapshot, member: string): readonly Sentenc
   );
 }
 
-/** Each change of the leading controller costs a moment: there is one when it goes last. */
+/** Puts the active controller last, so that there is only one controller failover and its brief interruption. */
 function inOrder(snapshot: KafkaSnapshot): readonly Server[] {
   const { servers, quorum } = snapshot;
   const controller = usesZooKeeper(snapshot) ? snapshot.layout?.from.nodeId : quorum?.leader;

@@ -7,10 +7,13 @@ import { callOf } from "../settings";
 import type { Server } from "../snapshot";
 import { holds } from "./judges";
 
-/** A broker that was not stopped in an orderly way reads its logs anew. */
+/** The stop and start steps for one server. The start timeout allows for log recovery after an unclean shutdown. */
 export const serverSteps = processSteps("kafka", holds, { stopMs: 150_000, startMs: 180_000 });
 
-/** Between two servers all replicas have to be in sync again, and a broker that was away copies what it missed. */
+/**
+ * The stop and start steps for rolling restarts. The start timeout is long because the broker must catch up on all its
+ * replicas before the next server is stopped.
+ */
 export const patientSteps = processSteps("kafka", holds, { stopMs: 150_000, startMs: 1_800_000 });
 
 export const electMs = 30_000;
@@ -18,7 +21,7 @@ const elections = { preferred: 0, unclean: 1 };
 
 type Elected = readonly Pick<Partition, "topic" | "index">[] | null;
 
-/** `of` are the partitions to be elected for; null means every one there is. */
+/** Builds an `ElectLeaders` request for the partitions in `of`, or for all partitions if `of` is null. */
 export function electCall({ site }: Server, of: Elected, election: keyof typeof elections = "preferred"): KafkaCall {
   const wanted = new Map<string, number[]>();
   for (const { topic, index } of of ?? []) wanted.set(topic, [...(wanted.get(topic) ?? []), index]);

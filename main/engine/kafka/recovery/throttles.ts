@@ -6,7 +6,10 @@ import type { Move } from "../board";
 
 const [set, remove] = [0, 1];
 
-/** The settings that Kafka's own tool slows copies down by, the rate for all brokers at once. Both ways, since the same copies may be taken back. */
+/**
+ * Builds the same throttle settings as Kafka's reassignment tool, with one default rate for all brokers. Old and new
+ * replicas are throttled in both directions, so that a rollback is throttled too.
+ */
 export function throttlesFor(moves: readonly Move[], bytesPerSecond: number): readonly Throttle[] {
   const replicas = new Map<string, string[]>();
   for (const { topic, index, replicas: from, to } of moves) {

@@ -2,7 +2,7 @@ import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { isControllerConfirmed, usesZooKeeper, type KafkaSnapshot } from "../snapshot";
 
-/** The other recoveries depend on KRaft's requests, throttles or storage format. */
+/** The recoveries that work in ZooKeeper mode. The others depend on KRaft's requests, throttles or storage format. */
 const supported = [
   "restart-server",
   "end-hung-server",
@@ -11,7 +11,10 @@ const supported = [
   "elect-preferred",
 ].map((name) => `kafka/${name}`);
 
-/** Why the partitions of a cluster with ZooKeeper may not be current. Null with KRaft. */
+/**
+ * Returns a blocker if the partition metadata of a ZooKeeper-mode cluster may be stale. Returns null for KRaft
+ * clusters.
+ */
 export function checkZooKeeperController(now: KafkaSnapshot): Sentence | null {
   if (!usesZooKeeper(now) || isControllerConfirmed(now)) return null;
   return sentence(now.zooKeeperOutage === null ? "kafka/controller-unconfirmed" : "kafka/zookeeper-first");
@@ -21,7 +24,8 @@ export function limitInZooKeeperMode(recovery: RecoveryAction<KafkaSnapshot>): R
   const findBlocker = (now: KafkaSnapshot): Sentence | null => {
     if (!usesZooKeeper(now)) return null;
     if (!supported.includes(recovery.action)) return sentence("kafka/zookeeper-mode");
-    // With all brokers down there is no controller. A broker can still be started if ZooKeeper serves; stopping one is checked separately.
+    // There is no controller while all brokers are down. Starting a broker is still allowed if ZooKeeper is serving;
+    // stopping a broker is checked separately.
     const isZooKeeperUp = now.servers.some(({ zooKeepers }) => zooKeepers.some(({ state }) => state === "serving"));
     return recovery.action === "kafka/restart-server" && isZooKeeperUp ? null : checkZooKeeperController(now);
   };

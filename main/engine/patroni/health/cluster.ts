@@ -6,10 +6,13 @@ import { isStoreGone, isWitness, storeSaid } from "../store";
 
 const flappingChanges = 3;
 const dayMs = 24 * 60 * 60_000;
-/** Clocks of host and desktop may differ by so much before a store is called unseen for it. */
+/**
+ * The clock difference between the host and this computer that is tolerated before a member is reported as out of
+ * contact with the DCS.
+ */
 const clockToleranceMs = 60_000;
 
-/** What the cluster would do when something fails, how it is set, and what its members lack for it. */
+/** Health rules for failover readiness and cluster configuration. */
 export const clusterRules: readonly Rule[] = [
   wholeOrDoubt("patroni/NoCandidate", "degraded", (snapshot) => {
     const leader = soleLeader(snapshot);

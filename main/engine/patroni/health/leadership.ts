@@ -25,7 +25,7 @@ const withoutLeader: readonly FindingCode[] = [
   "patroni/LeaderViewsDiffer",
 ];
 
-/** Who takes writes, who holds the leader key, and the store that it lies in. */
+/** Health rules for the writable primary, the leader key and the DCS. */
 export const leadershipRules: readonly Rule[] = [
   whole(
     "patroni/StoreLost",
@@ -56,7 +56,8 @@ export const leadershipRules: readonly Rule[] = [
     (snapshot) => {
       const taking = writers(snapshot);
       if (taking.length < 2) return null;
-      // A member whose Patroni asks another store leads there: the key that counts is the one that most members see.
+      // A member whose Patroni uses a different DCS can be the leader there, so trust the leader key that most members
+      // see.
       const most = toldByMajority(
         snapshot.members.flatMap(({ cluster: view }) => (view.kind === "value" ? [leaderIn(view.value) ?? ""] : [])),
       );
@@ -100,7 +101,7 @@ export const leadershipRules: readonly Rule[] = [
           evidence,
           cannotTell: sentence("patroni/leader-not-kept-here", { leader: strangers.join(", ") }),
         };
-      // Whoever is not seen may be the leader, and is where the others name it.
+      // An unreachable member may be the leader, and is the leader if the other members report it as such.
       return missing.length === 0 && snapshot.members.length > 0
         ? { facts, evidence }
         : { facts, evidence, cannotTell: sentence("patroni/not-all-seen", { members: names(missing) }) };

@@ -28,12 +28,12 @@ function partlyRead(member: string, evidence: EvidenceId, reason: Sentence): Dou
   };
 }
 
-/** What another server wrote; a standby leader does so too. */
+/** Returns whether the member replays WAL from another server, as replicas and standby leaders do. */
 function replays(standing: Standing): standing is Extract<Standing, { readonly status: MemberStatus }> {
   return standing.kind === "replica" || standing.kind === "standby-leader";
 }
 
-/** Each member by itself: whether it runs, what of it was read, and how it follows the leader. */
+/** Health rules for individual members: whether each is running, could be read, and is replicating from the leader. */
 export const memberRules: readonly Rule[] = [
   each("patroni/PatroniStopped", "degraded", ({ standing }) =>
     standing.kind === "stopped" ? { of: "liveness" } : null,
@@ -61,7 +61,8 @@ export const memberRules: readonly Rule[] = [
   {
     code: "patroni/MemberPartlyRead",
     level: "unknown",
-    // What was not read cannot be called well. PostgreSQL itself is a further witness, missing where no login is let in.
+    // A member with missing readings cannot be reported as healthy. The SQL reading is optional, because the login may
+    // be refused.
     find: (snapshot) =>
       answering(snapshot).flatMap(({ member, cluster: view, settings, liveness, postmaster, server }) => [
         ...[view, settings, liveness, postmaster].flatMap((reading) =>
@@ -98,7 +99,7 @@ export const memberRules: readonly Rule[] = [
     const leader = soleLeader(snapshot) ?? standbyLeader(snapshot);
     if (leader === null || member.standing.kind !== "replica" || streams(snapshot, member)) return null;
     if (mayStreamFromUnseen(snapshot, member)) return null;
-    // It takes its log from the archive, as it was told to (3.3 and newer).
+    // A member tagged nostream deliberately fetches WAL from the archive (Patroni 3.3 and newer).
     if (member.listed?.tags.includes("nostream") === true) return null;
     return { facts: { leader: leader.member } };
   }),

@@ -15,7 +15,7 @@ export const names = (members: readonly PatroniMember[]): string => members.map(
 export const evidenceOf = (members: readonly PatroniMember[], ...of: readonly (keyof Evident)[]): readonly string[] =>
   members.flatMap((member) => of.map((name) => member[name].evidence.id));
 
-/** A rule over each member by itself. */
+/** Creates a health rule that is evaluated for each member. */
 export const each = ofEachMember<keyof Evident, PatroniMember, PatroniSnapshot>(({ members }) => members, "status");
 
 type Whole<D> = Omit<D, "subject" | "evidence"> & { readonly evidence?: readonly string[] };
@@ -31,7 +31,7 @@ function ofCluster<D extends DoubtfulDetection>(
   };
 }
 
-/** A rule over the cluster as a whole. */
+/** Creates a health rule that is evaluated once for the cluster. */
 export function whole(
   code: FindingCode,
   level: Level,
@@ -41,7 +41,7 @@ export function whole(
   return { code, level, explains, find: ofCluster<Detection>(see) };
 }
 
-/** The same where it may not be possible to tell. */
+/** Creates a cluster-wide health rule whose finding may be unconfirmed. */
 export function wholeOrDoubt(
   code: DoubtfulCode,
   level: Level,

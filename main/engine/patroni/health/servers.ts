@@ -3,8 +3,9 @@ import type { PatroniSnapshot } from "../snapshot";
 import type { Rule } from "./rule";
 
 /**
- * What holds for any PostgreSQL server, told where a login is let in; a failing archiver its process tells too. A slot without a consumer is
- * no finding by itself: Patroni keeps one for each member, also for those that receive from another.
+ * The generic PostgreSQL health rules. They need an SQL login, except that archiver failures also show in the process
+ * title. An inactive slot alone is not reported, because Patroni keeps a slot for every member, including those that
+ * stream from another replica.
  */
 export const serverRules: readonly Rule[] = [...slotRules("patroni", asJudged), ...workRules("patroni", asJudged)];
 

@@ -6,7 +6,10 @@ import { memberIn, memberNamed, undetermined, type PatroniMember, type PatroniSn
 import { changeObjections, holds, layoutOf, mostAdvanced, noLeader, pauseWarnings, storeObjections } from "./judges";
 import { failOver } from "./steps";
 
-/** Has a named replica promoted where nobody leads. Without a leader Patroni checks neither lag nor timeline nor synchrony (3.0). */
+/**
+ * Promotes the chosen replica when the cluster has no leader. In that case Patroni 3.0 does not check lag, timeline or
+ * synchronous state.
+ */
 export const failover: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/failover",
   risk: "R3",
@@ -60,7 +63,10 @@ export const failover: RecoveryAction<PatroniSnapshot> = {
   },
 };
 
-/** What was acknowledged is surely on a synchronous replica; any other is taken only where none of those can be. */
+/**
+ * Blocks promoting an asynchronous replica while a synchronous one may be available, because only a synchronous replica
+ * is guaranteed to have every acknowledged commit.
+ */
 function synchronousObjections(snapshot: PatroniSnapshot, target: PatroniMember): readonly Sentence[] {
   if (snapshot.settings?.isSynchronous !== true || isSynchronous(target)) return [];
   const better = listedSynchronous(snapshot).find(({ name }) => {

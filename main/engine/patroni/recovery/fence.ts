@@ -11,8 +11,8 @@ import { none, patroniSteps } from "./steps";
 const killMs = 30_000;
 
 /**
- * Does for a replaced leader whose Patroni hangs or is gone what a watchdog would have done: ends its server, and leaves it down. Nothing is
- * rewound, so what it took stays on its disk.
+ * Fences a replaced leader whose Patroni is hung or stopped, as a watchdog would: kills PostgreSQL and leaves it down.
+ * Nothing is rewound, so its unreplicated writes stay on its disk.
  */
 export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/fence-old-leader",
@@ -36,7 +36,8 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
     const doubts = doubtsOn(snapshot, target, leader);
     return {
       ...(doubts.length > 0 && { risk: "R3" }),
-      // The server first: a service manager that stops Patroni may wake all that is frozen in its unit.
+      // Kill PostgreSQL first, because a service manager that stops Patroni may resume every frozen process in the
+      // unit.
       steps: [kill, ...endPatroni(target)],
       warnings: [sentence("patroni/warning.fenced", { member, leader }), ...doubts],
       assumptions: [...kill.preconditions, holds.takesWrites(leader)],
@@ -52,7 +53,10 @@ function objectionsTo(snapshot: PatroniSnapshot, target: PatroniMember): readonl
   );
 }
 
-/** What a person must answer for. A frozen server tells no timeline, and serves nobody whom its end could harm. */
+/**
+ * Lists the uncertainties that the operator must accept before fencing. An unknown timeline is ignored for a frozen
+ * server, which cannot report one and serves no clients.
+ */
 function doubtsOn({ members }: PatroniSnapshot, target: PatroniMember, leader: string): readonly Sentence[] {
   const { member, postmaster } = target;
   const isMajority = members.filter(({ cluster }) => cluster.kind === "value").length * 2 > members.length;
@@ -84,7 +88,10 @@ function killServer({ member, node, site, standing }: PatroniMember, pid: number
   };
 }
 
-/** One that wakes may write itself into the key that another holds by then (3.0.2, etcd3). */
+/**
+ * Builds the step that kills a hung Patroni. If it resumed, it could overwrite the leader key that another member holds
+ * (seen with 3.0.2 and etcd3).
+ */
 function endPatroni(target: PatroniMember): readonly Step[] {
   const pid = hungPid(target);
   if (pid === null) return [];

@@ -24,7 +24,7 @@ import {
   type PatroniSnapshot,
 } from "../snapshot";
 
-/** What the recoveries of Patroni ask of its members. */
+/** The preconditions and postconditions used by Patroni recovery plans. */
 export const {
   holds,
   checks,
@@ -59,7 +59,7 @@ export const {
     return target === null ? sentence("patroni/is-not-replica", { member }) : mostAdvanced(now, target);
   },
   follows: (now, { member }: OfMember) => follows(now, member),
-  /** A Patroni that is paused would leave its server running when it is stopped. */
+  /** Also requires that Patroni is not paused, because a paused Patroni leaves PostgreSQL running when it stops. */
   allFollow: (now): Sentence | null => {
     const leader = soleLeader(now)?.member;
     if (leader === undefined) return sentence("patroni/no-sole-leader");
@@ -68,7 +68,7 @@ export const {
   },
   paused: (now) => pauseIs(now, true),
   notPaused: (now) => pauseIs(now, false),
-  /** By the settings, and by a replica that the leader waits for. */
+  /** Requires both that synchronous mode is enabled and that a synchronous replica exists. */
   synchronous: (now) =>
     now.settings?.isSynchronous === true && listedSynchronous(now).length > 0
       ? null
@@ -94,8 +94,8 @@ export const {
 });
 
 /**
- * Why what the leader acknowledged may not reach a member before the leader's server has stopped: that waits for those that receive from it
- * itself, and for nobody else (PostgreSQL 15).
+ * Returns a blocker unless the member streams directly from the leader. At shutdown PostgreSQL waits only for directly
+ * connected replicas (tested on 15), so a cascading replica could miss acknowledged commits.
  */
 export function notFed(now: PatroniSnapshot, target: PatroniMember): Sentence | null {
   const leader = soleLeader(now);
@@ -105,7 +105,9 @@ export function notFed(now: PatroniSnapshot, target: PatroniMember): Sentence | 
     : sentence("patroni/does-not-stream", { member: target.member, leader: leader.member });
 }
 
-/** Patroni answers 200 also when it promoted another than was asked for; who leads is told by name. */
+/**
+ * Checks the leader by name, because Patroni returns 200 even if it promoted a different member than the one requested.
+ */
 function leads(now: PatroniSnapshot, member: string): Sentence | null {
   const leader = soleLeader(now);
   if (leader?.member === member) return null;
@@ -126,7 +128,7 @@ function writersText(now: PatroniSnapshot): string {
     .join(", ");
 }
 
-/** Everyone who answers names none, and nobody is seen to take writes. */
+/** Passes if no responding member reports a leader and no server is known to accept writes. */
 export function noLeader(now: PatroniSnapshot): Sentence | null {
   if (writers(now).length > 0) return sentence("patroni/somebody-takes-writes", { members: writersText(now) });
   const named = namedLeaders(now).filter((name) => name !== null);
@@ -149,7 +151,10 @@ export function follows(now: PatroniSnapshot, member: string): Sentence | null {
     : sentence("patroni/other-timeline", { member, timeline: listed ?? 0, leaderTimeline: wanted ?? 0 });
 }
 
-/** By what the store says to each, and by what each has taken in: a member acts as before until its next loop. */
+/**
+ * Checks the pause flag both in the DCS and in each member's own status, because a member applies the change only in
+ * its next HA loop.
+ */
 function pauseIs(now: PatroniSnapshot, wanted: boolean): Sentence | null {
   const told = now.members.flatMap(({ cluster, status }) =>
     [cluster, status].flatMap((reading) => (reading.kind === "value" ? [reading.value.isPaused] : [])),
@@ -170,8 +175,9 @@ export function anotherTakesWrites(now: PatroniSnapshot, member: string): Senten
 }
 
 /**
- * Who leads in another store, set up an empty cluster in a wiped one, or was promoted by hand during a pause has replaced nobody. Of two members
- * the other's word is all there is.
+ * Returns a blocker unless the other primary really replaced this member. A leader of a different DCS, a new empty
+ * cluster in a wiped DCS, and a manual promotion during a pause do not count. In a two-member cluster, the other
+ * member's report is the only evidence.
  */
 function notReplaced(now: PatroniSnapshot, member: string): Sentence | null {
   const witnesses = now.members.filter(({ cluster }) => cluster.kind === "value").length;
@@ -183,7 +189,10 @@ function notReplaced(now: PatroniSnapshot, member: string): Sentence | null {
   return isAgreed && wasPromoted ? pauseIs(now, false) : sentence("patroni/not-replaced", { member });
 }
 
-/** Of the replicas that answer none may have a newer history or more of it than the target: what it lacks would be lost. */
+/**
+ * Passes if no responding replica has a later timeline or more WAL than the target. WAL that the target lacks would be
+ * lost.
+ */
 export function mostAdvanced(now: PatroniSnapshot, target: PatroniMember): Sentence | null {
   const own = reachOf(target);
   if (own === null) return sentence("patroni/lag-unknown", { member: target.member });
@@ -209,7 +218,7 @@ function reachOf(member: PatroniMember): { readonly timeline: number; readonly b
   return bytes === null || timeline === null ? null : { timeline, bytes };
 }
 
-/** What every plan rests on: what each member is, and on which timeline the leader writes. */
+/** Lists the assumptions of every plan: each member's role and the leader's timeline. */
 export function layoutOf(snapshot: PatroniSnapshot): readonly Condition[] {
   const leader = soleLeader(snapshot);
   const timeline = leader === null ? null : timelineOf(leader);
@@ -220,7 +229,7 @@ export function layoutOf(snapshot: PatroniSnapshot): readonly Condition[] {
   ];
 }
 
-/** Why its REST API would not take a change. */
+/** Lists the reasons why the member's REST API would not accept a change. */
 export function changeObjections({ site, member, status }: PatroniMember): readonly Sentence[] {
   return [
     ...(status.kind === "value" ? [] : [sentence("patroni/does-not-answer", { member })]),
@@ -230,17 +239,23 @@ export function changeObjections({ site, member, status }: PatroniMember): reado
   ];
 }
 
-/** One that is being copied would be copied a second time, into the same directory. */
+/**
+ * Blocks an action on a replica that is still being created, because it would start a second copy into the same
+ * directory.
+ */
 export function createdObjections(target: PatroniMember): readonly Sentence[] {
   return isBeingCreated(target) ? [sentence("patroni/being-created", { member: target.member })] : [];
 }
 
-/** Why the store cannot be written, so that no request to Patroni can have an effect. */
+/** Blocks an action if the DCS is down, because no request to Patroni can take effect then. */
 export function storeObjections(snapshot: PatroniSnapshot): readonly Sentence[] {
   return storeSaid(snapshot).isLost ? [sentence("patroni/store-has-no-majority")] : [];
 }
 
-/** While strict synchronous mode has no other replica than the one that is about to stop, commits wait. */
+/**
+ * Warns if the target is the only synchronous replica. While it is stopped, commits block in strict mode and are
+ * asynchronous otherwise.
+ */
 export function synchronousWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Sentence[] {
   const isOnlyOne = isSynchronous(target) && listedSynchronous(snapshot).every(({ name }) => name === target.name);
   if (snapshot.settings?.isSynchronous !== true || !isOnlyOne) return [];
@@ -251,8 +266,8 @@ export function synchronousWarnings(snapshot: PatroniSnapshot, target: PatroniMe
 }
 
 /**
- * A server that is stopped in order waits until each receiver has all it wrote, or was silent for wal_sender_timeout (15): a replica that
- * hangs holds up a switchover to another.
+ * Warns about lagging replicas that can delay a switchover. A clean shutdown waits until every replica has received all
+ * WAL or has been unresponsive for wal_sender_timeout (PostgreSQL 15).
  */
 export function stopWarnings(snapshot: PatroniSnapshot, target: string): readonly Sentence[] {
   const allowedBytes = snapshot.settings?.allowedLagBytes ?? 0;
@@ -264,7 +279,7 @@ export function stopWarnings(snapshot: PatroniSnapshot, target: string): readonl
     : [sentence("patroni/warning.stop-waits", { members: behind.map(({ member }) => member).join(", ") })];
 }
 
-/** Nobody steps in for whoever is asked to lead while Patroni is paused. */
+/** Warns that, while Patroni is paused, no other member is promoted if the target fails to become leader. */
 export function pauseWarnings(snapshot: PatroniSnapshot, target: string): readonly Sentence[] {
   return isPaused(snapshot) ? [sentence("patroni/warning.paused-meanwhile", { member: target })] : [];
 }

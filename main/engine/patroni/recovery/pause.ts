@@ -5,13 +5,13 @@ import { answering, soleLeader, writers, type Answering, type PatroniSnapshot } 
 import { changeObjections, holds, layoutOf, storeObjections } from "./judges";
 import { setPause } from "./steps";
 
-/** Takes Patroni's hands off the cluster for maintenance: nobody is promoted or demoted until it is resumed. */
+/** Puts Patroni in maintenance mode. No member is promoted or demoted until Patroni is resumed. */
 export const pause: RecoveryAction<PatroniSnapshot> = {
   ...forWholeCluster("patroni/pause", true),
   answers: [],
 };
 
-/** Lets Patroni act again, which it then does at once. */
+/** Takes Patroni out of maintenance mode. Patroni resumes managing the cluster immediately. */
 export const resume: RecoveryAction<PatroniSnapshot> = {
   ...forWholeCluster("patroni/resume", false),
   answers: ["patroni/Paused"],
@@ -51,7 +51,7 @@ function tellerOf(snapshot: PatroniSnapshot): Answering | null {
   return soleLeader(snapshot) ?? answering(snapshot)[0] ?? null;
 }
 
-/** What Patroni will do the moment it may. */
+/** Warns about the promotion or demotion that Patroni will perform as soon as it is resumed. */
 function resumeWarnings(snapshot: PatroniSnapshot): readonly Sentence[] {
   if (writers(snapshot).length > 1) return [sentence("patroni/warning.resume-demotes")];
   return soleLeader(snapshot) === null ? [sentence("patroni/warning.resume-promotes")] : [];

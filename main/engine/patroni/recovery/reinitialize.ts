@@ -6,7 +6,10 @@ import { candidatesOf, objectionsToCopying } from "../candidates";
 import { changeObjections, createdObjections, holds, layoutOf, storeObjections, synchronousWarnings } from "./judges";
 import { reinitialize } from "./steps";
 
-/** Throws a replica's data away and has it copy the leader's: for one that is stuck on an old timeline or no longer follows. */
+/**
+ * Deletes a replica's data and rebuilds it from the leader. Used for a replica that is stuck on an old timeline or has
+ * stopped replicating.
+ */
 export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/reinitialize",
   risk: "R3",
@@ -44,7 +47,7 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
 
 function objectionsTo(target: Answering): readonly Sentence[] {
   const { member, takesWrites, listed, store } = target;
-  // Cut off from the store it would throw its data away and have nobody to copy from.
+  // A member that cannot reach the DCS would delete its data and then be unable to find the leader to copy from.
   const isCutOff = store.kind === "failed" || (store.kind === "value" && store.value === "no-majority");
   return [
     ...changeObjections(target),

@@ -5,7 +5,7 @@ import { isPaused, memberIn, soleLeader, writers, type PatroniMember, type Patro
 import { anotherTakesWrites, createdObjections, holds, layoutOf, storeObjections, synchronousWarnings } from "./judges";
 import { patroniSteps } from "./steps";
 
-/** Starts Patroni where it is stopped, ends and starts one that hangs, or restarts the one of a replica. */
+/** Starts a stopped Patroni, kills and starts a hung one, or restarts Patroni on a replica. */
 export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/restart-patroni",
   risk: "R2",
@@ -23,7 +23,8 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
     const { standing, member } = target;
     const leader = soleLeader(snapshot);
     const isRunning = standing.kind !== "stopped" && standing.kind !== "hung";
-    // One that was down may have diverged, which Patroni 3.0 does not always notice: that is a finding and a recovery of its own.
+    // A member that was down may have diverged, which Patroni 3.0 does not always detect. Divergence has its own
+    // finding and recovery.
     const mayHaveDiverged = leader !== null && !isRunning;
     const back: readonly Condition[] =
       leader === null
@@ -34,7 +35,7 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
     return {
       steps: patroniSteps.restart(target, leader === null ? [] : [holds.leads(leader.member)], [holds.answers(member)]),
       warnings: [
-        // While it is paused Patroni leaves its server alone, also when it ends.
+        // A paused Patroni leaves PostgreSQL running when it exits.
         ...(isRunning && !isPaused(snapshot)
           ? [sentence("patroni/warning.server-stops-too", { member }), ...synchronousWarnings(snapshot, target)]
           : []),
@@ -47,8 +48,8 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
 };
 
 /**
- * For a primary that another was promoted beside: its Patroni, which hangs or is gone, is started anew, sees the other's key, demotes the
- * server and rewinds it. What it took since is lost.
+ * Resolves a split brain by restarting the hung or stopped Patroni on the old primary. Patroni then sees the new
+ * leader, demotes the old primary and rewinds it. Writes that the old primary accepted after the failover are lost.
  */
 export const endSecondPrimary: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/end-second-primary",
@@ -93,7 +94,7 @@ export const endSecondPrimary: RecoveryAction<PatroniSnapshot> = {
 function objectionsTo(snapshot: PatroniSnapshot, target: PatroniMember): readonly Sentence[] {
   const { member, standing, takesWrites } = target;
   const always = controlObjections("patroni", target);
-  // Started anew it is demoted and rewound, and loses what it took.
+  // If a second primary's Patroni is restarted, the server is demoted and rewound and loses its unreplicated writes.
   const isBeside = writers(snapshot).some((writer) => writer !== target) && takesWrites !== false;
   const second = isBeside
     ? [sentence(takesWrites === true ? "patroni/two-primaries" : "patroni/may-take-writes", { member })]
@@ -112,7 +113,7 @@ function objectionsTo(snapshot: PatroniSnapshot, target: PatroniMember): readonl
       return [...always, sentence("patroni/is-the-leader", { member })];
     case "replica":
     case "serverless":
-      // In failsafe mode the leader of a lost store steps down when a single member does not answer it.
+      // In failsafe mode with the DCS down, the leader demotes itself if any member stops responding.
       return [
         ...always,
         ...createdObjections(target),

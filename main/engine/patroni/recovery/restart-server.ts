@@ -5,7 +5,9 @@ import { answering, isPaused, soleLeader, streams, type PatroniSnapshot } from "
 import { changeObjections, holds, layoutOf, stopWarnings, storeObjections, synchronousWarnings } from "./judges";
 import { restartServer } from "./steps";
 
-/** Has Patroni restart the PostgreSQL of one member, as a pending restart wants it; the member keeps its role. */
+/**
+ * Restarts PostgreSQL on one member through Patroni, for example to apply a pending restart. The member keeps its role.
+ */
 export const restartMember: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/restart-server",
   risk: "R2",

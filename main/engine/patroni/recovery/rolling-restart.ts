@@ -8,7 +8,7 @@ import { restartMember } from "./restart-server";
 import { patroniSteps } from "./steps";
 import { switchover } from "./switchover";
 
-/** The server of every member, the leader's last. */
+/** Restarts PostgreSQL on each member in turn, with the leader last. */
 export const rollingRestart = oneAfterTheOther<PatroniSnapshot>({
   action: "patroni/rolling-restart",
   turns: (snapshot) => {
@@ -17,7 +17,10 @@ export const rollingRestart = oneAfterTheOther<PatroniSnapshot>({
   },
 });
 
-/** Patroni itself with its server, which gives an upgrade its place. The leader hands over and goes last. */
+/**
+ * Restarts Patroni and PostgreSQL on each member in turn, for example after an upgrade. The leader switches over first
+ * and restarts last.
+ */
 export const rollingRestartOfPatroni = oneAfterTheOther<PatroniSnapshot>({
   action: "patroni/rolling-restart-patroni",
   between: { holds: holds.allFollow, check: checks.allFollow },
@@ -32,7 +35,7 @@ export const rollingRestartOfPatroni = oneAfterTheOther<PatroniSnapshot>({
         turnsBy(switchover, snapshot, replicas),
         controlObjections("patroni", leader),
         ({ steps, goal }) => [
-          // A replica that was just restarted is a candidate again a loop later.
+          // A restarted replica needs one HA loop to become a candidate again, so wait for the preconditions.
           ...steps.map((step) => ({
             ...step,
             preconditions: [],
@@ -46,7 +49,10 @@ export const rollingRestartOfPatroni = oneAfterTheOther<PatroniSnapshot>({
   },
 });
 
-/** The synchronous one first: it is synchronous again, and may take over, once the other has had its turn. */
+/**
+ * Lists the replicas in restart order. The synchronous replica goes first, so that it is synchronous again and can take
+ * over after the other replica has restarted.
+ */
 function replicasIn(snapshot: PatroniSnapshot): readonly PatroniMember[] {
   return snapshot.members
     .filter(({ member }) => member !== soleLeader(snapshot)?.member)

@@ -5,16 +5,19 @@ import { rest } from "../settings";
 import { timelineOf, type Answering, type PatroniMember } from "../snapshot";
 import { holds } from "./judges";
 
-/** Patroni looks for the outcome itself for twice ten seconds or twice loop_wait before it answers (3.0). */
+/** Before it responds, Patroni 3.0 polls for the result for up to 20 seconds or twice loop_wait. */
 const changeLeaderMs = 90_000;
-/** Each member takes a setting in with its next loop, and the leader makes a replica synchronous one loop later; a loop may take thirty seconds. */
+/**
+ * Each member applies a setting in its next HA loop, and the leader picks a synchronous replica one loop later. A loop
+ * can take 30 seconds.
+ */
 const setForAllMs = 90_000;
 const restartMs = 120_000;
 const reinitializeMs = 600_000;
 
 /**
- * Of Patroni itself. In an orderly stop it stops its PostgreSQL too, unless it is paused; the PostgreSQL of one that hung and was ended goes on
- * until Patroni is back.
+ * Steps that start, stop and kill the Patroni process. A clean stop also stops PostgreSQL, unless Patroni is paused. If
+ * a hung Patroni is killed, PostgreSQL keeps running until Patroni is back.
  */
 export const patroniSteps = processSteps(
   "patroni",
@@ -26,7 +29,10 @@ export function none(code: Code, member: string): Step["undo"] {
   return { kind: "none", reason: sentence(code, { member }) };
 }
 
-/** Asked of the leader, which refuses unless it is the one that is named. */
+/**
+ * Builds the switchover step. The request goes to the leader, and Patroni rejects it unless the named leader is the
+ * current one.
+ */
 export function switchOver(leader: Answering, candidate: PatroniMember): Step {
   const timeline = timelineOf(leader) ?? 0;
   const ask = (by: PatroniMember, from: PatroniMember, to: PatroniMember): Effect =>
@@ -79,14 +85,17 @@ export function setPause(by: PatroniMember, paused: boolean): Step {
   return setForAll(by, "pause", { wanted: paused, before: paused ? null : true }, { on, off });
 }
 
-/** `before` is the setting as it was read: from Patroni 4 on it may be `quorum`, which its undo must not make a plain `true`. */
+/**
+ * Builds the step that turns synchronous mode on or off. `before` is the original raw value, so that a rollback
+ * restores `quorum` (Patroni 4 and newer) instead of `true`.
+ */
 export function setSynchronous(by: PatroniMember, synchronous: boolean, before: Value): Step {
   const on = { title: sentence("patroni/step.synchronousOn"), shown: holds.synchronous() };
   const off = { title: sentence("patroni/step.synchronousOff"), shown: holds.asynchronous() };
   return setForAll(by, "synchronous_mode", { wanted: synchronous, before }, { on, off });
 }
 
-/** `null` takes a setting out of those that all members share. */
+/** A value in Patroni's dynamic configuration. `null` removes the setting. */
 type Value = boolean | string | null;
 
 interface Switched {
@@ -94,7 +103,7 @@ interface Switched {
   readonly shown: Condition;
 }
 
-/** A switch among the settings that all members share. */
+/** Builds a step that toggles a setting in Patroni's dynamic configuration. */
 function setForAll(
   by: PatroniMember,
   name: string,
@@ -123,7 +132,9 @@ function setForAll(
   };
 }
 
-/** Answered at once; the member then throws its data away and copies the leader's. */
+/**
+ * Builds the reinitialize step. Patroni responds immediately, then deletes the member's data and copies the leader's.
+ */
 export function reinitialize(target: Answering, leader: PatroniMember): Step {
   const { member, node, site, standing } = target;
   const { startedAt } = standing.status;
@@ -139,7 +150,10 @@ export function reinitialize(target: Answering, leader: PatroniMember): Step {
   };
 }
 
-/** A replica is restarted as a replica only: Patroni refuses by itself if it was promoted since it was read. */
+/**
+ * Builds the restart step. For a replica, the request includes the role, so Patroni rejects it if the member was
+ * promoted in the meantime.
+ */
 export function restartServer(target: Answering, postconditions: readonly Condition[]): Step {
   const { member, node, site, standing } = target;
   const { startedAt } = standing.status;

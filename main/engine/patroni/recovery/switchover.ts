@@ -7,8 +7,9 @@ import { changeObjections, holds, layoutOf, notFed, pauseWarnings, stopWarnings,
 import { switchOver } from "./steps";
 
 /**
- * Moves the leader's role to a named replica while all is well, and can move it back. The leader's server stops only when those that receive
- * from it have all, so that nothing is lost but where the link to the new leader breaks meanwhile: then Patroni promotes it all the same (3.0).
+ * Moves the leader role to the chosen replica in a healthy cluster, and can be rolled back. The leader shuts down only
+ * after its replicas have received all WAL. Data is lost only if the connection to the new leader breaks during the
+ * switchover, because Patroni 3.0 promotes it anyway.
  */
 export const switchover: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/switchover",
@@ -19,7 +20,8 @@ export const switchover: RecoveryAction<PatroniSnapshot> = {
   objections: (snapshot) => {
     const leader = soleLeader(snapshot);
     if (leader === null) return [sentence("patroni/no-sole-leader")];
-    // One that is not seen may take writes without the key, and would then be left beside the new leader.
+    // An unreachable member may be accepting writes without the leader key, and would remain a second primary after the
+    // switchover.
     const unseen = undetermined(snapshot).map(({ member }) => member);
     return [
       ...changeObjections(leader),
@@ -47,7 +49,7 @@ export const switchover: RecoveryAction<PatroniSnapshot> = {
       steps: [switchOver(leader, target)],
       warnings: [
         sentence("patroni/warning.writes-stop", { leader: leader.member }),
-        // In synchronous mode nothing is acknowledged that the candidate does not have.
+        // In synchronous mode the candidate already has every acknowledged commit.
         ...(snapshot.settings?.isSynchronous === true
           ? []
           : [sentence("patroni/warning.link-may-break", { member: target.member, leader: leader.member })]),
@@ -74,7 +76,7 @@ function objectionsTo(snapshot: PatroniSnapshot, target: PatroniMember): readonl
   return reason === null ? obstacles : [...obstacles, reason];
 }
 
-/** Patroni keeps one request at a time: this one takes the place of one that was planned. */
+/** Patroni stores only one switchover request, so this switchover replaces a scheduled one. */
 function scheduledWarnings({ view }: PatroniSnapshot): readonly Sentence[] {
   const planned = view?.scheduledSwitchover ?? null;
   return planned === null ? [] : [sentence("patroni/warning.scheduled-is-dropped", { at: Date.parse(planned.at) })];

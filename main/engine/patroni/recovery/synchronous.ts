@@ -5,10 +5,13 @@ import { soleLeader, streams, type PatroniSnapshot } from "../snapshot";
 import { changeObjections, holds, layoutOf, storeObjections } from "./judges";
 import { setSynchronous } from "./steps";
 
-/** Lets no commit be acknowledged that only the leader has, so that a switchover after it loses nothing, whatever breaks meanwhile. */
+/**
+ * Enables synchronous mode. Commits then wait for a replica, so a later switchover cannot lose data even if a
+ * connection fails.
+ */
 export const synchronousOn = forWholeCluster("patroni/synchronous-on", true);
 
-/** Lets commits end on the leader alone again. */
+/** Disables synchronous mode, so that commits no longer wait for a replica. */
 export const synchronousOff = forWholeCluster("patroni/synchronous-off", false);
 
 function forWholeCluster(action: string, wanted: boolean): RecoveryAction<PatroniSnapshot> {
@@ -16,7 +19,7 @@ function forWholeCluster(action: string, wanted: boolean): RecoveryAction<Patron
     action,
     risk: "R1",
     answers: [],
-    // A replica is synchronous only after the leader's next loop but one.
+    // The leader needs two HA loops to make a replica synchronous.
     verifyWithinMs: 90_000,
     objections: (snapshot) => {
       const leader = soleLeader(snapshot);

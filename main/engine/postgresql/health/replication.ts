@@ -23,7 +23,7 @@ const lagDegradedBytes = 1024 * mebibyte;
 const lateWatchMs = 60_000;
 const lateDegradedMs = 10 * 60_000;
 
-/** Whether the standbys have what the primary writes. */
+/** Health rules that check whether the standbys are keeping up with the primary. */
 export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
   {
     code: "postgresql/StandbyNotStreaming",
@@ -120,7 +120,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
       standbysOf(snapshot).flatMap((server): readonly Detection[] => {
         const bytes = notReplayedBytes(server);
         const lateMs = lateBy(server);
-        // One that is told to stay behind has much to replay, and is late only beyond that time.
+        // A delayed standby always has a replay backlog, so it is reported only if it lags beyond its configured delay.
         if (isDelayed(server) && lateMs < lateWatchMs) return [];
         if (bytes < lagWatchBytes && lateMs < lateWatchMs) return [];
         return [
@@ -168,13 +168,19 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
   },
 ];
 
-/** That is a finding of its own, and tells how many wait. */
+/**
+ * Returns true if the primary has too few synchronous standbys. That case has its own finding, which includes the
+ * number of waiting commits.
+ */
 function lacksSynchronous({ standing, replication }: Server): boolean {
   if (standing.kind !== "primary" || replication.kind !== "value") return false;
   return countSynchronous(replication.value) < (waitedFor(standing.state)?.needs ?? 0);
 }
 
-/** One that has come to a recovery target becomes a primary beside the other when it is told to go on. */
+/**
+ * Chooses the advice for paused replay. If the standby has reached a recovery target, resuming replay would promote it
+ * to a second primary.
+ */
 function wayOn({ replay }: Server): Readonly<Record<string, string>> {
   const target = replay.kind === "value" ? replay.value.target : null;
   return target === null ? { next: "postgresql/replay.resume" } : { next: "postgresql/replay.at-target", target };
@@ -187,8 +193,8 @@ function notReplayedBytes({ standing }: Server): number {
 }
 
 /**
- * How old what it shows is, beyond what it is told to stay behind. On a quiet server the last transaction is old and nothing is late, so it
- * counts only where what was received by the look before is not replayed yet.
+ * Returns the replay lag beyond the configured apply delay. On an idle server the last transaction is old although
+ * there is no lag, so lag counts only if WAL received by the previous poll is still not replayed.
  */
 function lateBy({ replay, replayStoodStill }: Server): number {
   return replay.kind !== "value" || !replayStoodStill ? 0 : (replay.value.lagMs ?? 0) - replay.value.delayMs;

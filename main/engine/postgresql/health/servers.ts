@@ -17,7 +17,7 @@ import { clusterSubject, each, memberSubject } from "./subjects";
 
 const names = (servers: readonly Server[]): string => servers.map((server) => server.member).join(", ");
 
-/** What each server is, and whether the cluster has one primary. */
+/** Health rules for the state of each server and for the number of primaries. */
 export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
   {
     code: "postgresql/NoPrimary",
@@ -144,7 +144,8 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
   {
     code: "postgresql/ServerPartlyRead",
     level: "unknown",
-    // What was not read cannot be called well: a slot nobody saw may be filling the disk.
+    // A server with missing readings cannot be reported as healthy. For example, an unread slot may be filling the
+    // disk.
     find: each((server) =>
       server.state.kind !== "value"
         ? []
@@ -164,7 +165,10 @@ function isGone({ standing }: Server): boolean {
   return standing.kind === "stopped" || standing.kind === "hung";
 }
 
-/** Of whom it cannot be told, and what is known all the same: a standby that still receives proves that the server it receives from runs. */
+/**
+ * Describes the servers whose state is unknown. If a standby still streams from one of them, that proves the server is
+ * running.
+ */
 function witnessOf(unknown: readonly Server[]): {
   readonly members: string;
   readonly receivers: string;

@@ -3,7 +3,7 @@ import { eachSlot, slotRules as sharedRules } from "../../shared/postgresql-serv
 import { isLeftOver, standbysOf, type ServersSnapshot } from "../snapshot";
 import { asJudged } from "./subjects";
 
-/** What the replication slots keep, and how long their disk holds it. */
+/** Health rules for the WAL that replication slots retain and the disk space that remains. */
 export const slotRules: readonly HealthRule<ServersSnapshot>[] = [
   ...sharedRules("postgresql", asJudged),
   {

@@ -4,14 +4,15 @@ import { memberSubject } from "./subjects";
 
 const silenceLimitMs = 10_000;
 
-/** A broken link during which both servers answer and the connection still shows as streaming. */
+/** Detects a broken replication link while both servers respond and the connection still shows as streaming. */
 export const stallRules: readonly HealthRule<ServersSnapshot>[] = [
   {
     code: "postgresql/StandbySilent",
     level: "degraded",
     find: (snapshot) => {
       const primary = solePrimary(snapshot);
-      // The position of the poll before: the standby may have been read just before the primary wrote.
+      // Use the primary's position from the previous poll, because the standby may have been read just before the
+      // primary's latest write.
       const sentBytes = primary?.previousState?.flushBytes ?? null;
       if (primary === null || sentBytes === null) return [];
       return standbysOf(snapshot).flatMap((server): readonly Detection[] => {

@@ -6,14 +6,14 @@ import type { Server, ServersSnapshot } from "../snapshot";
 export const clusterSubject: Subject = { kind: "cluster" };
 export const memberSubject = (server: Server): Subject => ({ kind: "member", member: server.member });
 
-/** Looks at each server alone. */
+/** Creates a detector that evaluates each server separately. */
 export function each<D extends DoubtfulDetection>(
   see: (server: Server, snapshot: ServersSnapshot) => readonly D[],
 ): (snapshot: ServersSnapshot) => readonly D[] {
   return (snapshot) => snapshot.servers.flatMap((server) => see(server, snapshot));
 }
 
-/** As it says; of one that has no connection left for the question, as its files do. */
+/** Returns the role that the server reports. If it refuses connections, standby.signal still identifies a standby. */
 function roleOf({ standing, liveness }: Server): PostgresqlServer["role"] {
   if (standing.kind === "primary" || standing.kind === "standby") return standing.kind;
   return standing.kind === "refusing" && liveness.kind === "value" && liveness.value.standbyMark !== null
@@ -21,7 +21,7 @@ function roleOf({ standing, liveness }: Server): PostgresqlServer["role"] {
     : null;
 }
 
-/** As the rules see it that hold for any PostgreSQL server. */
+/** Converts the snapshot to the input of the health rules that are shared with the Patroni engine. */
 export function asJudged({ servers }: ServersSnapshot): readonly PostgresqlServer[] {
   return servers.map((server) => ({
     ...server,

@@ -2,7 +2,10 @@ import type { Risk } from "../../../../contract/model/recovery";
 import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { ServersSnapshot } from "../snapshot";
 
-/** Whether such a tool is paused nobody tells: while the primary is away it may promote a server of its own choice. */
+/**
+ * Warns about other HA managers and raises the plan's risk. Evenkeel cannot detect whether they are paused, and they
+ * may promote a different server while the primary is down.
+ */
 export function managersBeside({ servers }: ServersSnapshot): {
   readonly warnings: readonly Sentence[];
   readonly risk?: Risk & "R3";
@@ -15,7 +18,10 @@ export function managersBeside({ servers }: ServersSnapshot): {
     : { warnings: [sentence("postgresql/warning.other-managers", { managers: found.join(", ") })], risk: "R3" };
 }
 
-/** A host that answers and hides the processes of others (`hidepid`) may have such a tool all the same. */
+/**
+ * Warns about reachable hosts that hide other users' processes (`hidepid`), because another HA manager may be running
+ * there undetected.
+ */
 export function managersNotSeen({ servers }: ServersSnapshot): readonly Sentence[] {
   const unseen = servers.filter(
     ({ managers, reachability }) => managers.kind !== "value" && reachability.state === "reachable",

@@ -3,12 +3,18 @@ import { isLoopback } from "../../shared/loopback";
 import { isDelayed, isReplayPaused, receivedBytes, standbysOf, type Server, type ServersSnapshot } from "../snapshot";
 import { compareTimelines } from "../timelines";
 
-/** Promoting a paused or delayed standby undoes a decision of its operator, so such a standby is never the automatic choice. */
+/**
+ * A paused or delayed standby is never chosen automatically, because promoting it would override the operator's
+ * decision to hold it back.
+ */
 export function isLastResort(server: Server): boolean {
   return isReplayPaused(server) || isDelayed(server);
 }
 
-/** Standbys in the order of preference: those that can be promoted safely, then the later timeline, then the most WAL. */
+/**
+ * Sorts the standbys by preference: those that are neither paused nor delayed first, then by latest timeline, then by
+ * most WAL received.
+ */
 export function rankStandbys(snapshot: ServersSnapshot): ReturnType<typeof standbysOf> {
   return [...standbysOf(snapshot)].sort(
     (one, other) =>
@@ -19,8 +25,9 @@ export function rankStandbys(snapshot: ServersSnapshot): ReturnType<typeof stand
 }
 
 /**
- * A standby cannot replay WAL from a primary whose limits are higher than its own. It pauses there, and a promotion then shuts it down. If
- * the primary's limits were never read, a paused standby is compared with the other standbys.
+ * Finds a setting, such as max_connections, that is lower on the standby than on the primary. Replay pauses at that
+ * point, and a promotion then shuts the standby down. If the primary's settings were never read, a paused standby is
+ * compared with the other standbys.
  */
 export function findLowLimit({ servers }: ServersSnapshot, server: Server): Sentence | null {
   if (server.standing.kind !== "standby") return null;
@@ -52,7 +59,10 @@ export function listStandbysAhead(snapshot: ServersSnapshot, target: Server): re
   );
 }
 
-/** The other servers would be pointed at their own loopback address. */
+/**
+ * Returns a blocker if the candidate listens only on loopback, because the other servers would then be configured to
+ * connect to themselves.
+ */
 export function findUnreachableListener({ servers }: ServersSnapshot, { site, member }: Server): Sentence | null {
   const { host } = site.settings;
   return isLoopback(host) && servers.some((other) => !isLoopback(other.site.settings.host))

@@ -7,8 +7,8 @@ import { dropSlotStep, slotNameOf, dropIdleSlot } from "./steps";
 import { nothingToDo } from "../../shared/member-process";
 
 /**
- * Gives up a slot that nobody reads and whose WAL fills the disk: on the primary whoever used it has to start anew; on a standby it is left
- * from the time when that was the primary.
+ * Drops an inactive replication slot that retains WAL. On the primary, the slot's consumer must then be resynchronized.
+ * On a standby, the slot is left over from when that server was the primary.
  */
 export const dropSlot: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/drop-slot",
@@ -59,7 +59,7 @@ export const dropSlot: RecoveryAction<ServersSnapshot> = {
 };
 
 interface LeftOver {
-  /** Standbys often have slots of the same names. */
+  /** The slot name with the member name appended, because standbys often have slots with the same name. */
   readonly target: string;
   readonly server: Server;
   readonly slot: string;
@@ -75,7 +75,10 @@ function leftOver(snapshot: ServersSnapshot): readonly LeftOver[] {
   );
 }
 
-/** A lower risk than on the primary: no server of the cluster receives by it. */
+/**
+ * Plans dropping a leftover slot on a standby. The risk is lower than on the primary, because no cluster member streams
+ * through the slot.
+ */
 function planLeftOver(snapshot: ServersSnapshot, { server, slot }: LeftOver): PlannedSteps {
   const { member } = server;
   return {
@@ -92,10 +95,10 @@ function idleSlots(snapshot: ServersSnapshot): readonly Slot[] {
   return slots?.kind === "value" ? slots.value.filter(({ isActive }) => !isActive) : [];
 }
 
-/** A server that is set to use the slot, or will be given it when it is brought back, wants it again. */
+/** Blocks dropping a slot that a server is configured to use, or will use when it rejoins. */
 function objectionsTo(snapshot: ServersSnapshot, { name, walStatus }: Slot): readonly Sentence[] {
   const user = snapshot.servers.find((server) => (usedSlot(server) ?? slotNameOf(server)) === name);
-  // A lost slot is of no use to anybody, and its standby is rebuilt with a new one.
+  // An invalidated slot is unusable, and its standby gets a new slot when it is rebuilt.
   if (user === undefined || walStatus === "lost") return [];
   const code = user.standing.kind === "standby" ? "postgresql/slot-has-standby" : "postgresql/slot-of-stopped";
   return [sentence(code, { slot: name, member: user.member })];

@@ -46,7 +46,8 @@ export const fencePrimary: RecoveryAction<ServersSnapshot> = {
       .map((standby) => standby.member);
     const doubts = [
       ...(compareTimelines(target, survivor) < 0 ? [] : [sentence("postgresql/warning.fences-newer", facts)]),
-      // Then the later timeline may come from a standby that was promoted by mistake.
+      // If standbys still stream from the target, the later timeline may belong to a standby that was promoted by
+      // mistake.
       ...(followers.length === 0
         ? []
         : [sentence("postgresql/warning.fences-followed", { ...facts, members: followers.join(", ") })]),
@@ -66,7 +67,7 @@ export const fencePrimary: RecoveryAction<ServersSnapshot> = {
   },
 };
 
-/** The other primary with the latest timeline. */
+/** Returns the primary with the latest timeline, excluding the one to be fenced. */
 function findSurvivor(snapshot: ServersSnapshot, fenced: Server): Server | undefined {
   return primariesOf(snapshot)
     .filter(({ member }) => member !== fenced.member)

@@ -10,7 +10,10 @@ import { buildSettingsEffect, buildUpstream, findCurrentUpstream, readConnection
 
 const joinMs = 60_000;
 
-/** A standby asks for WAL only after it has replayed what it has, so no run can wait for a delayed or paused one to stream. */
+/**
+ * Lists the conditions that show a standby has rejoined. A delayed or paused standby is not required to stream, because
+ * it requests WAL only after replaying what it already has.
+ */
 export function listJoinedConditions(standby: Server, primary: Server): readonly Condition[] {
   const { member } = standby;
   return isLastResort(standby) ? [holds.standby(member)] : [holds.streams({ member, primary: primary.member })];
@@ -57,14 +60,20 @@ export function follow(standby: Server, primary: Server): readonly Step[] {
   return [step];
 }
 
-/** The blank line ends a last line that an editor left open. Later lines of postgresql.auto.conf override earlier ones. */
+/**
+ * A shell snippet that appends settings to postgresql.auto.conf, where later lines override earlier ones. The `echo`
+ * terminates a last line that has no newline.
+ */
 export const appendSettings = '{ echo; settings; } >>"$data/postgresql.auto.conf"';
 
-/** A password is written to the file and not by ALTER SYSTEM, which the server may log. */
+/**
+ * Builds the effect that changes `primary_conninfo`. If it contains a password, the file is written directly, because
+ * the server may log an ALTER SYSTEM statement.
+ */
 function pointAt(standby: Server, upstream: Upstream): Effect {
   const script = `${appendSettings} && "$bin/pg_ctl" reload -D "$data"`;
   if (upstream.secretsFrom !== null) return buildSettingsEffect(standby, upstream, { script, state: "running" });
-  // ALTER SYSTEM may not share a message with another statement.
+  // ALTER SYSTEM cannot be sent in the same query string as another statement.
   return {
     kind: "calls",
     calls: [
@@ -76,7 +85,8 @@ function pointAt(standby: Server, upstream: Upstream): Effect {
 
 /** Makes a stopped server start as a standby. */
 export function makeStandby(server: Server, upstream: Upstream, slot: string): Step {
-  // PostgreSQL ignores the content of standby.signal. The mark in it proves to later readings that the settings were written.
+  // PostgreSQL ignores the content of standby.signal, so a marker in it can show later polls that the settings were
+  // written.
   const mark = markOfStandby(server, upstream.connection, slot);
   return {
     title: sentence("postgresql/step.makeStandby", { member: server.member }),
@@ -95,14 +105,17 @@ export function makeStandby(server: Server, upstream: Upstream, slot: string): S
   };
 }
 
-/** The mark that `makeStandby` leaves. It differs from the current one, which would make a failed step look successful. */
+/**
+ * Builds the marker that `makeStandby` writes. It always differs from the existing marker, so that a failed step cannot
+ * look successful.
+ */
 export function markOfStandby({ liveness }: Server, connection: string, slot: string): string {
-  // One word, so that a shell's `read` returns it unchanged.
+  // The marker is a single word, so that the shell's `read` returns it unchanged.
   const mark = `${connection} ${slot}`.replace(/[^A-Za-z0-9_.:=-]+/g, "/");
   return liveness.kind === "value" && liveness.value.standbyMark === mark ? `${mark}/again` : mark;
 }
 
-/** The mark of a server whose data was rewound or copied. */
+/** Builds the standby.signal marker for a server that was rewound or rebuilt. */
 export function standbyMark(how: string, server: Server, primary: Server, connection: string, slot: string): string {
   return markOfStandby(server, `${how}/${findTimeline(primary) ?? "?"}/${connection}`, slot);
 }

@@ -18,7 +18,7 @@ import { listJoinedConditions } from "./follow";
 import { slotNameOf } from "./steps";
 import { buildUpstream, findCurrentUpstream, holdsOwnSecrets, type Upstream } from "./upstream";
 
-/** What it takes to make a server a standby of the one primary there is, whatever is done to its data before. */
+/** The parameters for making a server a standby of the current primary, shared by rejoin, rewind and rebuild. */
 export interface Joining {
   readonly primary: Server;
   readonly target: Server;
@@ -51,7 +51,10 @@ export function objectionsToJoin(snapshot: ServersSnapshot): readonly Sentence[]
   ];
 }
 
-/** What a step leaves in the data directory is all that shows that it took effect. */
+/**
+ * Blocks an action if the data directory is unreadable, because its files are the only way to verify that a step
+ * succeeded.
+ */
 export function objectionsToChangeFiles({ liveness, node }: Server): readonly Sentence[] {
   return liveness.kind === "value" && !liveness.value.isDirectoryClosed
     ? []
@@ -59,8 +62,8 @@ export function objectionsToChangeFiles({ liveness, node }: Server): readonly Se
 }
 
 /**
- * Something keeps it from being started: that would be found out only when its files were changed, or when it was stopped. The lock of a
- * failover is taken back by the plan from a server that is stopped.
+ * Lists the reasons why the server could not be started, so that they are found before it is stopped or its files are
+ * changed. Evenkeel's own lock on a stopped server is not a blocker, because the plan removes it.
  */
 export function objectionsToStart({ liveness, member, node, site }: Server): readonly Sentence[] {
   const { control, archiveVariables: names } = site.settings;
@@ -74,7 +77,10 @@ export function objectionsToStart({ liveness, member, node, site }: Server): rea
   ];
 }
 
-/** With its slot the WAL went that the server still needs; made anew the slot would not bring it back, so its data have to be copied. */
+/**
+ * Blocks an action if the server's slot was invalidated. The WAL that it needs has been removed and a new slot would
+ * not restore it, so the server must be rebuilt.
+ */
 export function objectionsToSlot(snapshot: ServersSnapshot, server: Server): readonly Sentence[] {
   const lost = lostSlot(snapshot, server);
   return lost !== null && mayFollowBy(lost.primary, server, snapshot)
@@ -82,7 +88,10 @@ export function objectionsToSlot(snapshot: ServersSnapshot, server: Server): rea
     : [];
 }
 
-/** A lost slot of its name is of an earlier time where the server follows without a slot, or another than the primary. */
+/**
+ * Warns about an invalidated slot that is only a leftover, because the server now uses no slot or streams from another
+ * standby.
+ */
 export function slotWarnings(snapshot: ServersSnapshot, server: Server): readonly Sentence[] {
   const lost = lostSlot(snapshot, server);
   return lost !== null && !mayFollowBy(lost.primary, server, snapshot)
@@ -101,7 +110,10 @@ function lostSlot(
     : { primary, facts: { slot, member: server.member, primary: primary.member } };
 }
 
-/** The files of one that does not run name its slot and not whose it is. */
+/**
+ * Returns whether the server may use a slot on this primary. A stopped server's files show the slot name but not which
+ * server holds the slot.
+ */
 function mayFollowBy(primary: Server, server: Server, { servers }: ServersSnapshot): boolean {
   if (usedSlot(server) === "") return false;
   if (server.standing.kind !== "standby") return true;
@@ -110,8 +122,9 @@ function mayFollowBy(primary: Server, server: Server, { servers }: ServersSnapsh
 }
 
 /**
- * The server whose connection the target copies: itself, another standby, or the primary from when it was a standby. The target is stopped
- * by the time its secrets are needed, so it is its own model only if they can be read from its files.
+ * Finds the server whose `primary_conninfo` the target will copy: the target itself, another standby, or the primary if
+ * it was once a standby. The target is stopped by the time the secrets are needed, so it qualifies only if they can be
+ * read from its files.
  */
 export function findModel(snapshot: ServersSnapshot, primary: Server, target?: Server): Server | undefined {
   const isUsable = (server: Server): boolean =>

@@ -30,7 +30,7 @@ interface OfSlot extends OfMember {
   readonly slot: string;
 }
 
-/** What the recoveries of PostgreSQL ask of its servers. */
+/** The preconditions and postconditions used by PostgreSQL recovery plans. */
 export const {
   holds,
   checks,
@@ -45,27 +45,33 @@ export const {
       : sentence("postgresql/not-the-one-primary", { member, primaries: primaries.join(", ") });
   },
   noPrimary: (now) => (primariesOf(now).length === 0 ? null : sentence("postgresql/a-primary-is-there")),
-  /** Stricter: every server but this one was read, and is none. */
+  /** Stricter than `noPrimary`: every other server must be confirmed not to be a primary. */
   noOtherPrimary: (now, { member }: OfMember) => otherPrimary(now, member, []),
-  /** Of a primary that is stopped. */
+  /** Passes if the member is a stopped primary and no other server has been promoted in its place. */
   notReplaced: (now, { member }: OfMember) => {
     const lost = serverIn(now, member);
     return lost?.standing.kind === "stopped"
       ? whyPerhapsReplaced(now, lost)
       : sentence("postgresql/not-proven-stopped", { member });
   },
-  /** The same, but for those whose hosts are lost: without them the old primary could never be started again. */
+  /**
+   * Like `noOtherPrimary`, but ignores hosts that have been unreachable for a while. Otherwise the old primary could
+   * never be restarted.
+   */
   noOtherPrimaryInReach: (now, { member }: OfMember) => otherPrimaryInReach(now, member),
-  /** Seen, which no later reading that fails can take back. */
+  /** Passes only if another primary is actually observed, which remains conclusive even if later readings fail. */
   anotherPrimary: (now, { member }: OfMember) =>
     primariesOf(now).some((server) => server.member !== member)
       ? null
       : sentence("postgresql/no-other-primary-seen", { member }),
-  /** Only a promotion begins a timeline: who receives on a later one has another primary, be that on a host that nobody here can read. */
+  /**
+   * Only a promotion creates a timeline, so a standby streaming on a later one proves that another primary exists, even
+   * on an unreachable host.
+   */
   laterTimeline: (now, { timeline }: OfTimeline) =>
     onLaterTimeline(now, timeline) === null ? sentence("postgresql/no-later-timeline-seen", { timeline }) : null,
   noLaterTimeline: (now, { timeline }: OfTimeline) => followsPromoted(now, timeline),
-  /** The same, but of those that cannot be read a person attests it. */
+  /** Like `noOtherPrimary`, but ignores the unreachable servers that the operator has attested are powered off. */
   noOtherPrimaryAttested: (now, { member, attested }: OfMember & { readonly attested: string }) =>
     otherPrimary(now, member, attested.split(", ")),
   standby: (now, { member }: OfMember) => isStandby(now, member),
@@ -73,14 +79,14 @@ export const {
     const kind = serverIn(now, member)?.standing.kind;
     return kind === "unseen" || kind === "stopped" ? null : sentence("postgresql/came-back", { member });
   },
-  /** It runs as this process, and answers nobody here: whether it is at work is not asked. */
+  /** Passes if the server still has this PID and does not respond to Evenkeel. It may still be serving clients. */
   silentAs: (now, { member, pid }: OfProcess) => {
     const standing = serverIn(now, member)?.standing;
     return (standing?.kind === "silent" || standing?.kind === "hung") && standing.pid === pid
       ? null
       : sentence("postgresql/no-longer-hung", { member, pid });
   },
-  /** A file beside which it refuses to start. */
+  /** Passes if a recovery.conf file prevents the server from starting. */
   locked: (now, { member }: OfMember) =>
     fileLocksOf(serverIn(now, member)).length > 0 ? null : sentence("postgresql/not-locked", { member }),
   unlocked: (now, { member }: OfMember) => {
@@ -109,7 +115,7 @@ export const {
     const has = countSynchronous(server.replication.value);
     return has >= awaited.needs ? null : sentence("postgresql/commits-wait", { member, ...awaited, has });
   },
-  /** From whomever: a standby may feed another. */
+  /** A standby may stream from any server, which allows cascading replication. */
   allStream: (now): Sentence | null => {
     const primary = solePrimary(now)?.member;
     if (primary === undefined) return sentence("postgresql/no-sole-primary");
@@ -133,22 +139,25 @@ export const {
   },
   thisPrepared: (now, facts: OfPrepared & { readonly database: string }) => isPrepared(now, facts),
   thisNotPrepared: (now, facts: OfPrepared) => isNotPrepared(now, facts),
-  // In the journal of an earlier version, which has the name alone.
+  // Kept for journals from earlier versions, which identified a prepared transaction by name only.
   prepared: (now, facts: OfName & { readonly database: string }) => isPrepared(now, facts),
   notPrepared: (now, facts: OfName) => isNotPrepared(now, facts),
   near: (now, { member, allowedBytes }: OfMember & { readonly allowedBytes: number }) =>
     tooFarBehind(now, member, allowedBytes),
-  /** Paused it may not take over at all, and then nobody would. */
+  /** A standby with paused replay may fail to promote, which would leave the cluster without a primary. */
   replays: (now, { member }: OfMember) => {
     const server = serverIn(now, member);
     if (server?.replay.kind !== "value")
       return server?.replay.reason ?? sentence("postgresql/is-not-standby", { member });
     return isReplayPaused(server) ? sentence("postgresql/replay-is-paused", { member }) : null;
   },
-  /** A server that stops waits for whoever receives from it; how much of that is replayed is no matter then. */
+  /**
+   * A primary's shutdown waits for its standbys to receive all WAL, so only the receive lag matters here, not the
+   * replay lag.
+   */
   receivesClosely: (now, { member, allowedBytes }: OfMember & { readonly allowedBytes: number }) =>
     receivesTooLate(now, member, allowedBytes),
-  // In the journal of an earlier version, which compared with what was written when the plan was made.
+  // Kept for journals from earlier versions, which compared against the primary's write position at planning time.
   received: (now, { member, bytes }: OfMember & { readonly bytes: number }) => {
     const received = stateOf(now, member)?.receiveBytes ?? null;
     if (received === null) return sentence("postgresql/lag-unknown", { member });
@@ -172,7 +181,10 @@ export const {
   },
 });
 
-/** What every plan rests on: what each server is, who receives from whom, and whose history the primary writes. */
+/**
+ * Lists the assumptions of every plan: each server's role, which standbys are streaming, and the primary's timeline and
+ * system identifier.
+ */
 export function layoutOf(snapshot: ServersSnapshot): readonly Condition[] {
   const primary = solePrimary(snapshot);
   const standings = layout("postgresql", snapshot.servers);
@@ -191,7 +203,10 @@ export function layoutOf(snapshot: ServersSnapshot): readonly Condition[] {
 interface OfName extends OfMember {
   readonly gid: string;
 }
-/** A name is free again once its transaction is settled, and another may have been prepared under it since. */
+/**
+ * Identifies a prepared transaction uniquely. The name alone is not enough, because it can be reused after a commit or
+ * rollback.
+ */
 interface OfPrepared extends OfName {
   readonly transactionId: string;
   readonly preparedAt: number;
@@ -223,13 +238,13 @@ function isSame({ gid, transactionId, preparedAt }: PreparedTransaction, facts: 
   return transactionId === facts.transactionId && preparedAt === facts.preparedAt;
 }
 
-/** The files that keep it from starting, whoever made them. */
+/** Lists the file-based start locks, whether Evenkeel or an operator created them. */
 function fileLocksOf(server: Server | null): readonly StartLock[] {
   const locks = server?.liveness.kind === "value" ? server.liveness.value.locks : [];
   return locks.filter((lock) => lock !== "masked");
 }
 
-/** What a standby lacks of all that a server wrote that was shut down; null where it has everything. */
+/** Returns a blocker unless the standby has received all WAL of the cleanly stopped old primary. */
 function lacksOf(now: ServersSnapshot, member: string, old: Server | null): Sentence | null {
   const target = serverIn(now, member);
   const received = target === null ? null : receivedBytes(target);
@@ -238,9 +253,10 @@ function lacksOf(now: ServersSnapshot, member: string, old: Server | null): Sent
     return old?.controlFile.reason ?? sentence("postgresql/lag-unknown", { member });
   const { isShutDown, checkpointBytes } = old.controlFile.value;
   if (!isShutDown) return sentence("postgresql/not-shut-down", { member: old.member });
-  // Nobody has more than that but a follower of a clone, whose WAL is not the old one's.
+  // A standby that is this far past the shutdown checkpoint must have received WAL from a clone of the old primary.
   if (received - checkpointBytes > longestRecordBytes) return sentence("postgresql/has-other-wal", { member });
-  // The last record of a server that was shut down is that checkpoint, which begins here.
+  // The shutdown checkpoint is the last WAL record and starts at `checkpointBytes`, so the standby must be past that
+  // position.
   return received > checkpointBytes
     ? null
     : sentence("postgresql/not-received-all", { member, bytes: checkpointBytes - received + 1 });
@@ -258,7 +274,10 @@ export function serverIn(snapshot: ServersSnapshot, member: string): Server | nu
   return snapshot.servers.find((server) => server.member === member) ?? null;
 }
 
-/** Null where no server but this one is a primary or may be one. One that a person attests to be off need not be seen, and must not be. */
+/**
+ * Returns a blocker if any other server is or may be a primary. A server that the operator has attested is powered off
+ * is ignored as long as it stays unreachable.
+ */
 function otherPrimary(now: ServersSnapshot, member: string, attested: readonly string[]): Sentence | null {
   if (primariesOf(now).some((server) => server.member !== member)) return sentence("postgresql/a-primary-is-there");
   const undetermined = now.servers.filter(
@@ -274,18 +293,21 @@ export function otherPrimaryInReach(now: ServersSnapshot, member: string): Sente
   return otherPrimary(now, member, now.servers.filter(isHostLost).map(nameOf));
 }
 
-/** Who receives on a later timeline than this has another primary. */
+/** Returns a blocker if a standby is streaming on a later timeline, which means that another server was promoted. */
 export function followsPromoted(now: ServersSnapshot, timeline: number): Sentence | null {
   const member = onLaterTimeline(now, timeline)?.member;
   return member === undefined ? null : sentence("postgresql/on-later-timeline", { member, timeline });
 }
 
-/** A standby tells its timeline only while it receives. */
+/** Finds a standby on a later timeline. A standby reports its timeline only while it is streaming. */
 function onLaterTimeline(now: ServersSnapshot, timeline: number): Server | null {
   return standbysOf(now).find(({ standing: { state } }) => (state.timeline ?? 0) > timeline) ?? null;
 }
 
-/** Of which it cannot be told from here: somebody may have promoted it where this desktop does not see it. */
+/**
+ * Returns true if the server is a primary or its role is unknown, because it may have been promoted without Evenkeel
+ * seeing it.
+ */
 export function mayBePrimary({ standing }: Server): boolean {
   switch (standing.kind) {
     case "primary":
@@ -300,12 +322,14 @@ export function mayBePrimary({ standing }: Server): boolean {
   }
 }
 
-/** No person's word says that a server is off whose host answers: its process may be seen to run. */
+/** The operator can attest that a server is powered off only if its host is unreachable. */
 export function canBeAttested({ standing, reachability }: Server): boolean {
   return standing.kind === "unseen" && reachability.state !== "reachable";
 }
 
-/** A link that breaks is there again within seconds, and a host that is gone for longer may be off. */
+/**
+ * How long a host must be unreachable before it counts as lost. A dropped connection usually recovers within seconds.
+ */
 const hostLostMs = 15_000;
 
 function isHostLost({ reachability, state }: Server): boolean {
@@ -338,7 +362,7 @@ function streamsFrom(now: ServersSnapshot, member: string, primaryMember: string
     : sentence("postgresql/does-not-stream", { member, primary: primaryMember });
 }
 
-/** Null where it is not among the slots, or they were not read. */
+/** Returns the named slot, or null if it does not exist or the slots could not be read. */
 export function slotOf(server: Server | null, slot: string): Slot | null {
   return (server?.slots.kind === "value" ? server.slots.value.find(({ name }) => name === slot) : null) ?? null;
 }
@@ -352,7 +376,10 @@ export function tooFarBehind(snapshot: ServersSnapshot, member: string, allowedB
   return bytes > allowedBytes ? sentence("postgresql/too-far-behind", { member, bytes, allowedBytes }) : null;
 }
 
-/** Null too where it does not receive at all: nobody waits for it then. */
+/**
+ * Returns a blocker if a streaming standby's receive lag is too high. A standby that is not streaming passes, because
+ * the primary's shutdown does not wait for it.
+ */
 export function receivesTooLate(snapshot: ServersSnapshot, member: string, allowedBytes: number): Sentence | null {
   const primary = solePrimary(snapshot);
   const server = serverIn(snapshot, member);
@@ -366,14 +393,14 @@ export function receivesTooLate(snapshot: ServersSnapshot, member: string, allow
   return bytes > allowedBytes ? sentence("postgresql/too-far-behind", { member, bytes, allowedBytes }) : null;
 }
 
-/** Of the standbys that answer none may have received more than the target: what it lacks would be lost. */
+/** Returns a blocker if a responding standby has received more WAL than the target, because that WAL would be lost. */
 export function mostAdvanced(snapshot: ServersSnapshot, target: Server): Sentence | null {
   const own = receivedBytes(target);
   if (own === null) return sentence("postgresql/lag-unknown", { member: target.member });
   for (const other of standbysOf(snapshot)) {
-    // Positions in another database cluster's WAL are no measure.
+    // WAL positions from a different database cluster are not comparable.
     if (objectionsToHistory(target, other).length > 0) continue;
-    // The plan names what only such a standby has, and is then of the highest risk.
+    // Skip paused or delayed standbys. The plan warns about WAL that only they have, and gets the highest risk level.
     if (isLastResort(other) && !isLastResort(target)) continue;
     const later = compareTimelines(other, target);
     if (later > 0)
@@ -391,7 +418,7 @@ export function mostAdvanced(snapshot: ServersSnapshot, target: Server): Sentenc
   return null;
 }
 
-/** Why a standby would stay one when it is told to take over; from version 13 on a promotion ends the pause. */
+/** Returns a blocker if paused replay would prevent promotion. Since PostgreSQL 13, promotion ends the pause. */
 export function heldByPause(server: Server): Sentence | null {
   const { state, member } = server;
   return isReplayPaused(server) && state.kind === "value" && !promotionResumes(state.value.versionNumber)
@@ -399,7 +426,7 @@ export function heldByPause(server: Server): Sentence | null {
     : null;
 }
 
-/** Whether its `primary_conninfo` shows how a standby logs in. */
+/** Returns whether the server has a readable `primary_conninfo` that another standby can copy. */
 export function canBeModel({ state }: Server): boolean {
   return state.kind === "value" && parseConnection(state.value.primaryConnection).size > 0;
 }

@@ -7,7 +7,7 @@ export function isGone({ standing }: Server): boolean {
   return standing.kind === "stopped" || standing.kind === "hung";
 }
 
-/** Servers beside the lost primary of which it cannot be told whether they were promoted already. */
+/** Lists the servers, other than the failed primary, that may already have been promoted. */
 export function undeterminedBeside({ servers }: ServersSnapshot, lost: Server): readonly Server[] {
   return servers.filter((server) => server !== lost && mayBePrimary(server));
 }
@@ -16,7 +16,10 @@ export function namesOf(servers: readonly Server[]): string {
   return servers.map(({ member }) => member).join(", ");
 }
 
-/** Its files, or else its last answer, show that it would start as a primary. */
+/**
+ * Returns whether the server would start as a primary, according to its files or, if they are unreadable, its last
+ * known state.
+ */
 export function wouldStartAsPrimary(server: Server): boolean {
   const { liveness, lastState } = server;
   if (liveness.kind === "value" && !liveness.value.isDirectoryClosed) return !wasStandby(server);
@@ -24,8 +27,9 @@ export function wouldStartAsPrimary(server: Server): boolean {
 }
 
 /**
- * The last primary, which no longer serves; null if it cannot be determined. Only a promotion begins a timeline, so the former primary with
- * the latest one led last. Where the standbys point decides only if the timelines do not, because a standby may have missed a failover.
+ * Finds the most recent primary, which is no longer serving, or returns null if it cannot be determined. Only a
+ * promotion creates a timeline, so the former primary with the latest timeline is the most recent. The standbys'
+ * upstream is used only if the timelines are inconclusive, because a standby may have missed a failover.
  */
 export function lostPrimary(snapshot: ServersSnapshot): Server | null {
   const followed = listFollowed(snapshot);
@@ -40,18 +44,19 @@ export function lostPrimary(snapshot: ServersSnapshot): Server | null {
     return behindMovedAddress(snapshot);
   const isFollowedUnread = followed.some((server) => findTimeline(server) === null);
   const hasStandbyOnNewest = standbysOf(snapshot).some((standby) => findTimeline(standby) === newest);
-  // The unreadable server may be on that timeline too, and the standbys have missed nothing that is known.
+  // The unreadable server may also be on the newest timeline, and nothing indicates that the standbys missed a
+  // failover.
   if (isFollowedUnread && hasStandbyOnNewest && followed.length === 1) return followed[0] ?? null;
   if (latest.length === 1) return latest[0] ?? null;
   const isOutdated = (server: Server): boolean => (findTimeline(server) ?? newest) < newest;
   const current = followed.filter((server) => !isOutdated(server) && (latest.length === 0 || latest.includes(server)));
   if (current.length > 0 || latest.length > 0) return current.length === 1 ? (current[0] ?? null) : null;
-  // A later timeline exists and no readable server began it.
+  // A later timeline exists that no readable server created, so an unreadable server must have created it.
   const unread = down.filter((server) => findTimeline(server) === null);
   return unread.length === 1 ? (unread[0] ?? null) : null;
 }
 
-/** The servers that standbys point at and that do not serve. */
+/** Lists the servers that standbys are configured to stream from but that are not serving. */
 function listFollowed(snapshot: ServersSnapshot): readonly Server[] {
   const named = standbysOf(snapshot).map((server) => upstreamOf(server.standing.state, snapshot.servers));
   return [...new Set(named)]
@@ -60,8 +65,8 @@ function listFollowed(snapshot: ServersSnapshot): readonly Server[] {
 }
 
 /**
- * A virtual address may leave the host of a primary that is gone for a standby's, so that the standbys point at one of their own. Then it is the
- * one server that is gone and was none, as long as nobody feeds them from elsewhere.
+ * Finds the failed primary when its virtual IP has moved to a standby's host, so that the standbys appear to point at a
+ * standby. If none of them is streaming, the primary is the only down server that was not a standby.
  */
 function behindMovedAddress(snapshot: ServersSnapshot): Server | null {
   const { servers } = snapshot;
@@ -81,18 +86,25 @@ function behindMovedAddress(snapshot: ServersSnapshot): Server | null {
 
 type StandbyServer = ReturnType<typeof standbysOf>[number];
 
-/** A standby that something feeds which may be the primary. One behind another standby goes on receiving when the primary is dead. */
+/**
+ * Finds a standby that is still streaming from a server that may be the primary. Cascading standbys are ignored,
+ * because they keep streaming after the primary fails.
+ */
 export function stillFed(snapshot: ServersSnapshot): StandbyServer | undefined {
   return standbysOf(snapshot).find((one) => isFed(one) && !isBehindStandby(snapshot, one));
 }
 
-/** A busy primary sends all the time. An idle one is silent until the standby asks, after half of wal_receiver_timeout. */
+/**
+ * A busy primary sends WAL continuously. An idle one sends nothing until the standby pings it, after half of
+ * wal_receiver_timeout.
+ */
 const busySilenceMs = 10_000;
 const idleSilenceMs = 35_000;
 
 /**
- * A standby that has recently heard from a primary which does not answer Evenkeel. The receiver's status alone proves nothing: it stays
- * `streaming` for a minute after a power cut. A message that came after the host became unreachable counts for longer.
+ * Finds a standby that recently received a message from a primary that Evenkeel cannot reach. The receiver's status
+ * alone proves nothing, because it stays `streaming` for a minute after a power failure. A message received after the
+ * host became unreachable counts as evidence for longer.
  */
 export function findLiveReceiver(snapshot: ServersSnapshot, { reachability }: Server): StandbyServer | undefined {
   return standbysOf(snapshot).find((one) => {
@@ -114,7 +126,10 @@ export function isCascading(
   return source !== null && isSource(source) && isFed(server) && isBehindStandby(snapshot, server);
 }
 
-/** By the word of both: an address may have moved to that standby's host since the connection was made. */
+/**
+ * Returns true only if both standbys confirm the connection, because a virtual IP may have moved to the source's host
+ * after the connection was opened.
+ */
 function isBehindStandby({ servers }: ServersSnapshot, { standing, addresses }: StandbyServer): boolean {
   const source = upstreamOf(standing.state, servers);
   if (source?.standing.kind !== "standby" || source.replication.kind !== "value" || addresses.kind !== "value")

@@ -3,8 +3,9 @@ import type { RecoveryAction } from "../../engine";
 import type { Server, ServersSnapshot } from "../snapshot";
 
 /**
- * The same recovery, refused where Patroni keeps a server or may: it would undo what was done, or promote another beside it. Of a host that
- * cannot be reached nothing is asked here: each recovery says itself what it needs to see, and a person may attest that it is off.
+ * Wraps a recovery so that it is blocked if Patroni manages, or may manage, any server. Patroni would undo the change
+ * or promote a second primary. Unreachable hosts are ignored here, because each recovery has its own rules for them and
+ * the operator may attest that they are powered off.
  */
 export function notUnderPatroni(recovery: RecoveryAction<ServersSnapshot>): RecoveryAction<ServersSnapshot> {
   return {

@@ -3,7 +3,10 @@ import type { PlannedSteps } from "../../engine";
 import { usedSlot, type Server, type ServersSnapshot } from "../snapshot";
 import { slotNameOf } from "./steps";
 
-/** A standby that is not kept here may have been promoted, or have more than those that are: a slot that it used is all that tells of it. */
+/**
+ * Warns about slots on the primary that no monitored server uses. Such a slot may belong to an unmonitored standby,
+ * which could have been promoted or have more WAL.
+ */
 export function slotsOfOthers({ servers }: ServersSnapshot, primary: Server): Pick<PlannedSteps, "warnings" | "risk"> {
   const known = new Set(servers.flatMap((server) => [usedSlot(server), slotNameOf(server)]));
   const slots = slotsOf(primary).filter((name) => !known.has(name));
@@ -12,7 +15,10 @@ export function slotsOfOthers({ servers }: ServersSnapshot, primary: Server): Pi
   return { warnings: [sentence("postgresql/warning.slots-of-others", facts)], risk: "R3" };
 }
 
-/** By its directory where it does not run, and by its own word where a failover is only foretold. */
+/**
+ * Lists a server's slots from its data directory if it is stopped, or from SQL if it is running, as it is when a
+ * failover is only being predicted.
+ */
 function slotsOf({ liveness, slots }: Server): readonly string[] {
   if (liveness.kind === "value" && liveness.value.kind === "not-running") return liveness.value.keptSlots;
   return slots.kind === "value" ? slots.value.map(({ name }) => name) : [];

@@ -44,7 +44,7 @@ export function buildStartEffect(site: PostgresqlSite, withinMs: number): Effect
   const { control, logFile, binDirectory, dataDirectory, configFile, account, port, environment } = site.settings;
   const service = controlOf(control);
   if (service !== null) return startEffect(service, account);
-  // pg_ctl gives up before the step does, so that its reason is shown.
+  // Make pg_ctl time out before the step does, so that its error message is shown.
   const seconds = String(withinMs / 1000 - 30);
   const log = logFile === "" ? `${dataDirectory}/startup.log` : logFile;
   const args = [`${binDirectory}/pg_ctl`, dataDirectory, configFile, log, seconds, String(port)];
@@ -60,16 +60,17 @@ export function buildStopEffect({ site, liveness }: Server): Effect {
   const service = controlOf(control);
   if (pid > 0 && (service?.kind === "supervisor" || service?.kind === "runit"))
     return withInterrupt(stopEffect(service, account, pid), pid);
-  // A plain process would get SIGTERM, which waits for every client to disconnect.
+  // Use pg_ctl for a process without a service manager. It would otherwise get SIGTERM, which makes PostgreSQL wait for
+  // every client to disconnect.
   if (service !== null && service.kind !== "plain") return withFastShutdown(site, stopEffect(service, account, pid));
   const command = buildPgCtl(site, "stop", "-m", "fast", "-w", "-t", "60");
   return controlEffect(command, "stop", service ?? describeByHand(site), account, pid);
 }
 
 /**
- * An image without STOPSIGNAL gets SIGTERM, on which PostgreSQL waits for its clients until the runtime kills it. The fast shutdown is
- * requested after the runtime's stop has begun, or a restart policy would start the container again. It fails harmlessly if the server has
- * already exited.
+ * Adds a fast shutdown to a container's stop command. An image without STOPSIGNAL gets SIGTERM, so PostgreSQL would
+ * wait for its clients until the runtime kills it. The fast shutdown is requested after the runtime's stop has started,
+ * because a restart policy would otherwise restart the container. It fails harmlessly if the server has already exited.
  */
 function withFastShutdown(site: PostgresqlSite, stop: Effect): Effect {
   const fast = buildPgCtl(site, "stop", "-m", "fast", "-W");
@@ -78,7 +79,7 @@ function withFastShutdown(site: PostgresqlSite, stop: Effect): Effect {
   return { ...stop, command: { ...stop.command, argv: ["/bin/sh", "-c", script] } };
 }
 
-/** supervisor and runit send SIGTERM too. SIGINT turns the shutdown that it has begun into a fast one. */
+/** supervisor and runit also stop with SIGTERM. A following SIGINT turns the smart shutdown into a fast one. */
 function withInterrupt(stop: Effect, pid: number): Effect {
   if (stop.kind !== "run") return stop;
   const script = `${quote(stop.command.argv)} & sleep 2; kill -INT ${pid} 2>/dev/null; wait $!`;

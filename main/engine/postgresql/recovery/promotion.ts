@@ -13,8 +13,8 @@ export interface Regrouping extends Pick<PlannedSteps, "steps" | "warnings" | "g
 }
 
 /**
- * What follows every promotion: the other standbys are pointed at the new primary. A cascading standby keeps its upstream. `diverged`
- * standbys cannot follow and are left as they are.
+ * Plans the steps after a promotion that point the other standbys at the new primary. A cascading standby keeps its
+ * upstream. `diverged` standbys cannot replicate from the new primary and are left unchanged.
  */
 export function planRegrouping(
   snapshot: ServersSnapshot,

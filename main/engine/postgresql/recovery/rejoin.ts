@@ -15,7 +15,7 @@ import { provideSlot, startServer, dropLeftSlots } from "./steps";
 import { unlockIfLocked } from "./start-lock";
 import { nothingToDo } from "../../shared/member-process";
 
-/** Brings a stopped server back as a standby of the primary there is now. */
+/** Starts a stopped server as a standby of the current primary. */
 export const rejoin: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/rejoin-as-standby",
   risk: "R2",
@@ -44,7 +44,7 @@ export const rejoin: RecoveryAction<ServersSnapshot> = {
       steps: [
         ...provideSlot(primary, slot),
         makeStandby(target, upstream, slot),
-        // Now that it can start as nothing but a standby.
+        // Removing the start lock is safe here, because the server can only start as a standby.
         ...unlockIfLocked(target, [
           holds.setAsStandby({ member: target.member, mark: markOfStandby(target, upstream.connection, slot) }),
         ]),

@@ -17,16 +17,17 @@ const copyMs = 12 * 60 * 60_000;
 const saveOptions = 'options=$(cat "$data/postmaster.opts" 2>/dev/null)';
 
 /**
- * Both programs bring the primary's settings and no standby.signal. An empty signal file comes first, so that an interruption leaves
- * nothing that could start as a second primary.
+ * pg_rewind and pg_basebackup copy the primary's settings and leave no standby.signal. An empty signal file is created
+ * first, so that an interrupted run cannot leave a server that starts as a second primary.
  */
 const finishAsStandby = `: >"$data/standby.signal" &&
 { [ -z "$options" ] || printf '%s\\n' "$options" >"$data/postmaster.opts"; } &&
 ${appendSettings} && printf '%s\\n' "$mark" >"$data/standby.signal"`;
 
 /**
- * A crashed server first recovers in single-user mode, which the lock of a failover would prevent: the lock is removed, and put
- * back on failure. No standby.signal is written after a failure, because single-user mode refuses that too.
+ * Builds the pg_rewind script. A crashed server must first recover in single-user mode, which the failover lock would
+ * prevent, so the lock is removed and is restored on failure. standby.signal is not written after a failure, because it
+ * also prevents single-user mode.
  */
 const buildRewindScript = (prepare: string): string => `source=$1 mark=$2; shift 2; lock=; ${saveOptions}
 [ ! -e "$data/recovery.conf" ] || { read -r lock <"$data/recovery.conf"; rm "$data/recovery.conf"; } || exit 1
@@ -35,8 +36,9 @@ ${prepare}"$bin/pg_rewind" --target-pgdata="$data" --source-server="$source" "$@
 ${finishAsStandby}`;
 
 /**
- * Lets a crashed primary recover before pg_rewind does so itself, as it would from version 13. Its checkpoint would recycle the WAL before
- * the divergence, which pg_rewind then needs. A container's stale pid file names process 1, which exists in every container.
+ * Builds a command that runs crash recovery while retaining WAL. Since version 13 pg_rewind would run the recovery
+ * itself, but its checkpoint would recycle WAL that the rewind needs. In a container the stale pid file is removed
+ * first, because it names PID 1, which always exists.
  */
 function buildCrashRecovery(target: Server): string {
   const { standing, controlFile, site } = target;
@@ -105,7 +107,10 @@ interface Renewal {
   readonly deadlineMs: number;
 }
 
-/** The mark is written last and proves that the step finished. The start that follows shows whether the result works. */
+/**
+ * Builds a rewind or rebuild step. The marker is written last and proves that the step finished. The following start
+ * step verifies the result.
+ */
 function renewStep(
   title: Code,
   noUndo: Code,

@@ -12,12 +12,12 @@ import {
 import { compareTimelines } from "../timelines";
 import { isOlderThan } from "../versions";
 
-/** A checkpoint's record takes some hundred bytes, and the header of a page. */
+/** A generous upper bound for the size of a checkpoint record, which is a few hundred bytes plus a page header. */
 export const longestRecordBytes = 1 << 20;
 
 /**
- * What speaks for it that another server took the place of a stopped primary, be it one that is gone again; null where nothing does. What only
- * the looks of a recovery read counts as soon as it is there.
+ * Returns evidence that another server replaced the stopped primary, even if that server is now down too, or null if
+ * there is none. Readings that are collected only during a recovery are used when available.
  */
 export function whyReplaced(snapshot: ServersSnapshot, lost: Server): Sentence | null {
   const others = snapshot.servers.filter((one) => one !== lost);
@@ -28,7 +28,10 @@ export function whyReplaced(snapshot: ServersSnapshot, lost: Server): Sentence |
   return told.find((one) => one !== null) ?? null;
 }
 
-/** The same where it must be shown that nobody did: what was not read shows nothing. A server that is alone has nobody to be replaced by. */
+/**
+ * Like `whyReplaced`, but also returns a reason if a required reading is missing, because a replacement cannot be ruled
+ * out then. A single server cannot have been replaced.
+ */
 export function whyPerhapsReplaced(snapshot: ServersSnapshot, lost: Server): Sentence | null {
   if (snapshot.servers.length === 1) return null;
   const unread = [lost.controlFile, ...snapshot.servers.map(({ latestTimeline }) => latestTimeline)].find(
@@ -37,13 +40,17 @@ export function whyPerhapsReplaced(snapshot: ServersSnapshot, lost: Server): Sen
   return whyReplaced(snapshot, lost) ?? (unread !== undefined && unread.kind !== "value" ? unread.reason : null);
 }
 
-/** Only a promotion begins a timeline, and whoever was promoted or followed that one knows of it for good. */
+/**
+ * Checks the other server's timeline history. Only a promotion creates a timeline, and the promoted server and its
+ * standbys keep the history file permanently.
+ */
 function whyLater(other: Server, lost: Server): Sentence | null {
   if (other.latestTimeline.kind !== "value" || lost.latestTimeline.kind !== "value") return null;
   const [timeline, own] = [other.latestTimeline.value, lost.latestTimeline.value];
   const facts = { member: other.member, primary: lost.member };
   if (timeline > own) return sentence("postgresql/knows-later-timeline", { ...facts, timeline });
-  // An old primary that was left lying knows less than the one that replaced it.
+  // A replaced primary has an older timeline than its successor. If the timelines are equal, either server could have
+  // been the last primary.
   const mayHaveBeenPrimary = other.standing.kind === "stopped" && !wasStandby(other);
   return mayHaveBeenPrimary && timeline === own ? sentence("postgresql/either-was-primary", facts) : null;
 }
@@ -80,7 +87,7 @@ function whyOtherData(
   const { member, standing } = standby;
   if (standing.state.systemIdentifier !== systemIdentifier)
     return sentence("postgresql/other-cluster", { member, primary: lost.member });
-  // Of one that crashed its files do not tell where it ended.
+  // This check needs a clean shutdown, because a crashed server's control file does not show where its WAL ends.
   return isShutDown &&
     compareTimelines(standby, lost) >= 0 &&
     (receivedBytes(standby) ?? 0) - checkpointBytes > longestRecordBytes

@@ -9,7 +9,7 @@ import { warnOfDelay } from "./promotion";
 import { provideUsedSlot } from "./steps";
 import { nothingToDo } from "../../shared/member-process";
 
-/** Points a standby that does not receive from the primary at it, as after a failover that it was left out of. */
+/** Points a standby at the current primary if it is not streaming from it, for example because it missed a failover. */
 export const repoint: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/point-at-primary",
   risk: "R1",

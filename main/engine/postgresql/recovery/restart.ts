@@ -7,7 +7,7 @@ import { backToPrimary, checkpointBeforeStop, startServer, stopServer } from "./
 import { managersBeside, managersNotSeen } from "./beside-managers";
 import { nothingToDo } from "../../shared/member-process";
 
-/** Stops a server that answers and starts it again, in the same role. */
+/** Restarts a responding server in the same role. */
 export const restart: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/restart-server",
   risk: "R2",
@@ -34,13 +34,13 @@ export const restart: RecoveryAction<ServersSnapshot> = {
     const inRole = isPrimary
       ? [holds.solePrimary(member)]
       : [holds.standby(member), ...(streamed ? [holds.streams({ member, primary: primary.member })] : [])];
-    // A primary that was stopped must come back as the only one: another may have been promoted meanwhile.
+    // Start the primary again only if no other server was promoted while it was stopped.
     const nobodyElse = isPrimary ? backToPrimary(server).atOnce : [holds.solePrimary(primary.member)];
     const beside = isPrimary ? managersBeside(snapshot) : { warnings: [] };
     return {
       steps: [
         ...(isPrimary ? [checkpointBeforeStop(server)] : []),
-        // One that takes longer to stop than this step allows is started all the same, once it has.
+        // If the shutdown outlasts this step's deadline, the server is still started again once it has stopped.
         stopServer(server, isPrimary ? inRole : [...inRole, ...nobodyElse], nobodyElse),
         startServer(server, nobodyElse, inRole),
       ],
@@ -57,7 +57,7 @@ export const restart: RecoveryAction<ServersSnapshot> = {
   },
 };
 
-/** A primary is not stopped that could not be started again, because another server does not tell what it is. */
+/** Blocks stopping a primary that could not be started again because another server's role is unknown. */
 function objectionsToRole(snapshot: ServersSnapshot, { standing, member }: Server): readonly Sentence[] {
   if (solePrimary(snapshot) === null) return [sentence("postgresql/no-sole-primary")];
   const other = standing.kind === "primary" ? otherPrimaryInReach(snapshot, member) : null;

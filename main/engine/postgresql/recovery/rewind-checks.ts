@@ -14,7 +14,7 @@ export function checkProgram(
     : [];
 }
 
-/** What is certain to make pg_rewind fail. A rebuild needs none of it. */
+/** Lists the problems that would certainly make pg_rewind fail. They do not affect a rebuild. */
 export function listRewindBlockers(joining: Joining): readonly Sentence[] {
   const { primary, target } = joining;
   const isLockedOut = primary.isLocalOnlyUser.kind === "value" && primary.isLocalOnlyUser.value;
@@ -34,7 +34,10 @@ function lacksHintLogging({ primary, target: { lastState, storedSettings } }: Jo
   return (lastState ?? primary.lastState)?.logsHints === false;
 }
 
-/** A stock installation has no password for `postgres`, so the grants are the way to a rewind without a new account. */
+/**
+ * Builds a message with the GRANT that lets the replication user run pg_rewind. A default installation has no password
+ * for `postgres`, and the grant avoids creating a new role.
+ */
 function describeLogin(
   joining: Joining,
   code: "postgresql/rewind-cannot-log-in" | "postgresql/warning.rewind-login",

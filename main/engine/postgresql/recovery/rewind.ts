@@ -18,12 +18,18 @@ import { checkProgram, listRewindBlockers, warnOfRewindLogin } from "./rewind-ch
 import { checkpoint, provideSlot, startServer, stopServer, dropLeftSlots } from "./steps";
 import { nothingToDo } from "../../shared/member-process";
 
-/** `--config-file` came with 15; before it pg_rewind finds no configuration outside the data directory (Debian's is). */
+/**
+ * pg_rewind has `--config-file` since PostgreSQL 15. Older versions cannot find a configuration file outside the data
+ * directory, which is Debian's layout.
+ */
 const configFileSince = 150_000;
 
-/** Brings back a server that has taken another way than its primary, an old primary above all, by undoing what it has alone. */
+/**
+ * Uses pg_rewind to rejoin a server that has diverged from the primary, typically a former primary. Transactions that
+ * exist only on that server are discarded.
+ */
 export const rewind = renewal("postgresql/rewind-to-primary");
-/** The same by copying everything anew, where rewinding is not possible; the old data stay beside the new. */
+/** Rebuilds a server with pg_basebackup when a rewind is not possible. The old data is kept next to the new copy. */
 export const rebuild = renewal("postgresql/rebuild-from-primary");
 
 function renewal(
@@ -62,7 +68,8 @@ function renewal(
         steps: [
           ...(target.standing.kind === "standby" ? [stopServer(target, isPrimary, isPrimary)] : []),
           ...provideSlot(primary, slot),
-          // Until the first one after a promotion pg_rewind (13 to 15) sees the old timeline on both and says that nothing is to be done.
+          // Until the first checkpoint after a promotion, pg_rewind 13 to 15 sees the old timeline on both servers and
+          // reports that no rewind is required.
           ...(rewinds ? [checkpoint(primary)] : []),
           rewinds ? rewindToPrimary(joining) : copyFromPrimary(joining),
           startServer(target, isPrimary, joined),
@@ -99,7 +106,10 @@ function objectionsToLogin(snapshot: ServersSnapshot, server: Server): readonly 
     : [];
 }
 
-/** Another server that runs and does not tell what it is may be the primary whose data count: nothing is thrown away for this one's. */
+/**
+ * Blocks the action if another reachable server's role is unknown. That server may be the real primary, so no data
+ * should be discarded yet.
+ */
 function objectionsToSource({ servers }: ServersSnapshot): readonly Sentence[] {
   const others = servers.filter(
     (server) => server.standing.kind !== "primary" && mayBePrimary(server) && !canBeAttested(server),
@@ -108,7 +118,7 @@ function objectionsToSource({ servers }: ServersSnapshot): readonly Sentence[] {
   return others.length === 0 ? [] : [sentence("postgresql/may-be-primary", { members })];
 }
 
-/** One that is proven stopped, or answers as a standby and does not receive from the primary. */
+/** Returns true if the server is confirmed stopped, or is a standby that is not streaming from the primary. */
 function mayNeedIt(snapshot: ServersSnapshot, { standing }: Server): boolean {
   const primary = solePrimary(snapshot);
   if (standing.kind === "stopped") return true;

@@ -15,7 +15,10 @@ const inTurn = oneAfterTheOther<ServersSnapshot>({
   },
 });
 
-/** Restarts every server, the primary last and in its role: nothing here would lead its clients to another. */
+/**
+ * Restarts every server in turn. The primary goes last and keeps its role, because this plan does not redirect clients
+ * to another server.
+ */
 export const rollingRestart: RecoveryAction<ServersSnapshot> = {
   ...inTurn,
   plan: (snapshot, target) => {

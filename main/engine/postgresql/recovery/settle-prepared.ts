@@ -7,7 +7,10 @@ import { holds, layoutOf } from "./judges";
 import { literal } from "./steps";
 import { nothingToDo } from "../../shared/member-process";
 
-/** What the transaction manager decided, carried out by hand where it is gone; the wrong choice sets two systems in contradiction. */
+/**
+ * Applies the transaction manager's decision manually when the manager is unavailable. The wrong choice leaves the
+ * participating systems inconsistent.
+ */
 export const commitPrepared = settle("postgresql/commit-prepared", "COMMIT PREPARED", "postgresql/warning.commits");
 export const rollBackPrepared = settle(
   "postgresql/roll-back-prepared",
@@ -15,7 +18,10 @@ export const rollBackPrepared = settle(
   "postgresql/warning.rolls-back",
 );
 
-/** Its manager settles a transaction within moments; settled by hand in that time it would meet the manager's own word. */
+/**
+ * The minimum age before a prepared transaction can be resolved manually. A younger one may still be resolved by its
+ * transaction manager.
+ */
 const managersOwnMs = 60_000;
 
 type Settling = "postgresql/commit-prepared" | "postgresql/roll-back-prepared";
@@ -50,7 +56,7 @@ function settle(action: Settling, words: string, warning: Code): RecoveryAction<
   };
 }
 
-/** It can be settled from a session in its own database only. */
+/** A prepared transaction can be committed or rolled back only from a session in its own database. */
 function settleStep(action: Settling, words: string, primary: Server, transaction: PreparedTransaction): Step {
   const { gid, database } = transaction;
   const { member, node, site } = primary;
@@ -71,7 +77,7 @@ function settleStep(action: Settling, words: string, primary: Server, transactio
   };
 }
 
-/** What tells it from another that is prepared under the same name later. */
+/** Returns the fields that distinguish this transaction from a later one with the same name. */
 function namedIn(
   { member }: Server,
   { gid, transactionId, preparedAt }: PreparedTransaction,

@@ -11,7 +11,10 @@ import { backToPrimary, noUndo } from "./steps";
 
 const lockMs = 15_000;
 
-/** What keeps a server down across boots and colleagues, to be run by hand on its node, and what takes it back. */
+/**
+ * Returns the commands that an operator can run on the host to prevent a server from starting, even after a reboot, and
+ * to allow it again.
+ */
 export function lockCommands(
   site: PostgresqlSite,
   lock: StartLock,
@@ -26,9 +29,10 @@ export function lockCommands(
 const lockText = `${ownLock} this server is kept down while another takes over. Check which server is the primary before you remove this file.`;
 
 /**
- * Nothing is touched where a postmaster runs that is not the one to be ended: something may have started it since the last look. It is looked
- * for again beside the lock, which one that was started in between may have missed; a later one cannot. The lock outlives a power cut. On a
- * full disk it may be an empty file, which does as well; a recovery.conf that is there already is somebody else's and stays.
+ * Creates the recovery.conf start lock. The script fails if an unexpected postmaster is running, because one may have
+ * started since the last poll. It checks again after writing the lock, in case a postmaster started in between. The
+ * lock is synced to disk so that it survives a power failure. On a full disk the file may be empty, which works too. An
+ * existing recovery.conf is left unchanged.
  */
 const lockScript = `cd "$1" || exit 1; set -C; text=$2 known=$3 made=
 runs() { pid=; read -r pid 2>/dev/null <postmaster.pid; pid=\${pid#-}
@@ -38,7 +42,7 @@ runs && exit 1
 runs && { [ -z "$made" ] || rm recovery.conf; exit 1; }
 [ -O . ] || chown --reference=. recovery.conf
 sync recovery.conf || exit 1`;
-/** Sessions that a dead server left behind go on with what they were doing. */
+/** Kills the backends that outlived a dead postmaster, because they would keep running their queries. */
 const endLeftScript = `
 for p in /proc/[0-9]*; do name=; [ "$p/cwd" -ef . ] && read -r name <"$p/comm"
  case $name in postgres|postmaster) kill -KILL "\${p#/proc/}";; esac; done 2>/dev/null; exit 0`;
@@ -50,8 +54,9 @@ function run({ site }: Server, script: string, ...words: readonly string[]): Eff
 }
 
 /**
- * Makes a server refuse to start, whoever starts it: systemd, a line of cron, a boot, a colleague. It takes the server's own account alone.
- * `running`: the process that a later step ends, which does not notice; null for a server that is stopped by then.
+ * Builds a step that prevents a server from starting, whether through systemd, cron, a reboot or an operator. It needs
+ * only the server's own OS account. `running` is the PID of a postmaster that a later step stops and that the lock does
+ * not affect, or null if the server is already stopped.
  */
 function lockStep(
   server: Server,
@@ -83,7 +88,10 @@ function lockStep(
   };
 }
 
-/** For a primary that is gone, or does not answer. Should it wake after all, the lock can be taken back as long as nobody took its place. */
+/**
+ * Builds the lock step for a primary that is down or unresponsive. The lock can be rolled back as long as no other
+ * server has been promoted.
+ */
 export function lockLost(lost: Server): Step {
   const { member, standing } = lost;
   const wayBack = { preconditions: [holds.noOtherPrimary(member)] };
@@ -92,19 +100,19 @@ export function lockLost(lost: Server): Step {
     : lockStep(lost, null, [holds.noPrimary(), holds.stopped(member)], wayBack);
 }
 
-/** For a primary that the step before stopped. */
+/** Builds the lock step for a primary that the previous step stopped. */
 export function lockStopped(primary: Server): Step {
   return lockStep(primary, null, [holds.noPrimary(), holds.stopped(primary.member)], backToPrimary(primary));
 }
 
-/** For one of two primaries, which the next step stops. */
+/** Builds the lock step for a running second primary, which the next step stops. */
 export function lockRunning(primary: Server, preconditions: readonly Condition[]): Step {
   const { liveness, member } = primary;
   const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
   return lockStep(primary, pid, [holds.primary(member), ...preconditions], { preconditions: [holds.primary(member)] });
 }
 
-/** Takes the lock back from a server that is stopped, once it may start. */
+/** Builds the step that removes the start lock from a stopped server. */
 export function unlock(server: Server, preconditions: readonly Condition[]): Step {
   const { member, node } = server;
   return {
@@ -119,7 +127,7 @@ export function unlock(server: Server, preconditions: readonly Condition[]): Ste
   };
 }
 
-/** The same where the lock of a failover is there; those of others are objections. */
+/** Builds an unlock step if the server has Evenkeel's failover lock. Other locks are reported as blockers instead. */
 export function unlockIfLocked(server: Server, preconditions: readonly Condition[]): readonly Step[] {
   const { liveness } = server;
   return liveness.kind === "value" && liveness.value.locks.includes("own") ? [unlock(server, preconditions)] : [];

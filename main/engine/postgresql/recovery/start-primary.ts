@@ -20,10 +20,13 @@ import { whyReplaced } from "./replaced";
 import { lockCommands } from "./start-lock";
 import { startServer } from "./steps";
 
-/** One that crashed recovers first. For longer a run must not stand in the way of a failover; the server goes on all the same. */
+/**
+ * The time allowed for crash recovery at startup. A longer wait would block a failover. The server continues recovering
+ * after the timeout.
+ */
 const recoverMs = 180_000;
 
-/** Starts a stopped primary again as what it was, where nobody took its place: nothing is lost. */
+/** Starts a stopped primary again if no other server has replaced it. No data is lost. */
 export const startPrimary: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/start-primary",
   risk: "R2",
@@ -71,7 +74,10 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
   },
 };
 
-/** Whom the running standbys name; where none runs, the one server whose files do not make it a standby. */
+/**
+ * Finds the last primary from the running standbys. If no standby is running, it is the only server whose files do not
+ * mark it as a standby.
+ */
 function lastPrimary(snapshot: ServersSnapshot): Server | Sentence {
   if (standbysOf(snapshot).length > 0) return lostPrimary(snapshot) ?? sentence("postgresql/lost-primary-unknown");
   const unmarked = snapshot.servers.filter((server) => !wasStandby(server));
@@ -97,7 +103,7 @@ function objectionsTo(snapshot: ServersSnapshot, last: Server): readonly Sentenc
       ? [sentence("postgresql/was-replaced", { member, node, back: lockCommands(site, "own").back })]
       : []),
     ...objectionsToStart(last),
-    // Until the next boot alone, which only its keeper tells.
+    // A runtime mask lasts until the next boot and is visible only through the service manager.
     ...(keeper.kind === "value" && keeper.value.isMasked && !locks.includes("masked")
       ? [sentence("postgresql/kept-down", { member, node, back: masked.back })]
       : []),
@@ -105,7 +111,10 @@ function objectionsTo(snapshot: ServersSnapshot, last: Server): readonly Sentenc
   ];
 }
 
-/** Standbys that received from it up to its end: they have more than its last checkpoint. Others may have been broken for long. */
+/**
+ * Lists the standbys that were streaming until the primary stopped, which have WAL past its last checkpoint. Other
+ * standbys may have been broken for a long time.
+ */
 function followersOf(snapshot: ServersSnapshot, primary: Server): readonly Server[] {
   const { controlFile } = primary;
   if (controlFile.kind !== "value") return [];

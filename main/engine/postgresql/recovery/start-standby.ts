@@ -6,7 +6,10 @@ import { objectionsToStart } from "./joining";
 import { holds, layoutOf, serverIn } from "./judges";
 import { startServer } from "./steps";
 
-/** Starts a stopped standby as what it was, with its settings as they are: it can become no second primary, whoever leads now. */
+/**
+ * Starts a stopped standby without changing its settings. It cannot become a second primary, whichever server is the
+ * primary now.
+ */
 export const startStandby: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/start-standby",
   risk: "R2",

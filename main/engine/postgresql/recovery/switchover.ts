@@ -31,10 +31,13 @@ import { lockStopped, unlock } from "./start-lock";
 import { managersBeside, managersNotSeen } from "./beside-managers";
 import { nothingToDo } from "../../shared/member-process";
 
-/** What a standby may be behind when the primary is told to stop; it receives the rest during the stop. */
+/**
+ * The maximum standby lag when the primary's shutdown starts. The standby receives the remaining WAL during the
+ * shutdown.
+ */
 const lagAllowedBytes = 16 << 20;
 
-/** Moves the primary's role to a named standby while all is well; nothing is lost. */
+/** Moves the primary role to the chosen standby in a healthy cluster, without data loss. */
 export const switchover: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/switchover",
   risk: "R2",
@@ -72,13 +75,14 @@ export const switchover: RecoveryAction<ServersSnapshot> = {
             .filter(({ member }) => member !== target.member)
             .map(({ member }) => holds.receivesClosely({ member, allowedBytes: lagAllowedBytes })),
         ]),
-        // Until it can start as nothing but a standby, whoever starts it.
+        // The old primary stays locked against starting until it has been reconfigured as a standby.
         lockStopped(primary),
         promote(target, [
           holds.stopped(primary.member),
-          // Somebody else, or a tool of the cluster's own, may have promoted another one as soon as the primary was gone.
+          // Another operator or an HA manager may have promoted a different standby as soon as the primary stopped.
           holds.noOtherPrimary(target.member),
-          // A link that failed unnoticed kept back what was written meanwhile: then the old primary is started again.
+          // If the replication link failed unnoticed, the target lacks the last WAL. The old primary is then started
+          // again.
           holds.receivedAll({ member: target.member, primary: primary.member }),
         ]),
         ...regrouping.steps,
@@ -107,7 +111,7 @@ export const switchover: RecoveryAction<ServersSnapshot> = {
   },
 };
 
-/** A logical slot does not move with the role: what reads it has to be set up anew on the new primary. */
+/** Warns that logical slots do not move to the new primary, so their consumers must be set up again. */
 function logicalSlotWarnings({ slots, member }: Server, target: Server): readonly Sentence[] {
   const logical = slots.kind === "value" ? slots.value.filter(({ kind }) => kind === "logical") : [];
   const names = logical.map(({ name }) => name).join(", ");
@@ -134,7 +138,8 @@ function objectionsTo(snapshot: ServersSnapshot, server: Server): readonly Sente
     const late = receivesTooLate(snapshot, other, lagAllowedBytes);
     if (late !== null) reasons.push(sentence("postgresql/stop-would-wait", { primary: primary.member, other }), late);
   }
-  // A server that paused by itself, for settings lower than the primary's, cannot be promoted at all: then nobody would take over.
+  // A standby that paused because its settings are lower than the primary's cannot be promoted, which would leave the
+  // cluster without a primary.
   if (isReplayPaused(server)) reasons.push(sentence("postgresql/replay-is-paused", { member }));
   if (isDelayed(server)) reasons.push(sentence("postgresql/is-delayed", { member }));
   const names = [

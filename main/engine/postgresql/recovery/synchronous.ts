@@ -5,7 +5,10 @@ import type { Server } from "../snapshot";
 import { holds } from "./judges";
 import { literal, statement } from "./steps";
 
-/** Why commits would hang on the target after its promotion, with standbys of these names; null if they would complete. */
+/**
+ * Returns a blocker if standbys with these names would not satisfy the target's `synchronous_standby_names`, so that
+ * commits would hang after its promotion.
+ */
 export function findSynchronousShortage({ state, member }: Server, names: readonly string[]): Sentence | null {
   const awaited = state.kind === "value" ? waitedFor(state.value) : null;
   if (awaited === null) return null;
@@ -15,7 +18,10 @@ export function findSynchronousShortage({ state, member }: Server, names: readon
     : sentence("postgresql/commits-would-hang", { member, ...awaited, has, names: names.join(", ") });
 }
 
-/** `synchronous_standby_names` is not replicated, so a guarantee that only the old primary has ends with the promotion. */
+/**
+ * Warns if the target would commit asynchronously. `synchronous_standby_names` is not replicated, so a value set only
+ * on the old primary stops applying after the promotion.
+ */
 export function warnOfLostGuarantee(old: Server, target: Server): readonly Sentence[] {
   const stored = old.storedSettings.kind === "value" ? old.storedSettings.value.synchronousStandbyNames : "";
   const wanted = old.lastState === null ? stored : (waitedFor(old.lastState)?.wanted ?? "");
@@ -25,8 +31,8 @@ export function warnOfLostGuarantee(old: Server, target: Server): readonly Sente
 }
 
 /**
- * A failover that leaves too few synchronous standbys would restore no writes. It then switches synchronous replication off, which the
- * operator must approve at the highest risk level.
+ * Plans disabling synchronous replication if a failover leaves too few synchronous standbys, because writes would
+ * otherwise stay blocked. The operator must approve this at the highest risk level.
  */
 export function planWithoutSynchronous(
   target: Server,

@@ -16,7 +16,7 @@ export function readConnection({ state }: Server): string | null {
   return state.kind === "value" ? state.value.primaryConnection : null;
 }
 
-/** The connection that a server has now. */
+/** Returns the server's current connection to its upstream. */
 export function findCurrentUpstream(server: Server): Upstream {
   const hasSecrets = server.state.kind === "value" && server.state.value.primaryConnectionHasPassword;
   return {
@@ -25,7 +25,10 @@ export function findCurrentUpstream(server: Server): Upstream {
   };
 }
 
-/** The connection of `model`, pointed at `primary`. Without a name, the model keeps its `application_name` or its lack of one. */
+/**
+ * Copies the connection string of `model` and points it at `primary`. If `name` is omitted, `application_name` is left
+ * as it is.
+ */
 export function buildUpstream(primary: Server, model: Server, name?: string): Upstream {
   const options = new Map(parseConnection(readConnection(model)));
   const applicationName = name ?? options.get("application_name");
@@ -45,7 +48,10 @@ export function holdsOwnSecrets(server: Server): boolean {
   return !isConnectionUri(readConnection(server) ?? "");
 }
 
-/** Sets `hidden` to the secret options of the connection string in `$given`, one on each line. `printf` is a builtin, so `ps` shows none. */
+/**
+ * A shell snippet that sets `$hidden` to the secret options of the connection string in `$given`, one per line.
+ * `printf` is a builtin, so the secrets do not appear in `ps`.
+ */
 const extractSecrets = String.raw`hidden=$(printf '%s\n' "$given" | grep -oE "[a-z_]+ *= *('([^'\\\\]|\\\\.)*'|([^ \\\\]|\\\\.)*)" | grep -E '^(${secretKeywords}) *=') ||
  { echo "The secret of primary_conninfo was not found." >&2; exit 1; }
 use_secret() { IFS= read -r PGPASSWORD <<END
@@ -57,9 +63,10 @@ settings() { IFS= read -r line; printf "%s %s'\n" "${"${line%?}"}" "$(printf '%s
 const withoutSecrets = "use_secret() { :; }; settings() { cat; }";
 
 /**
- * Runs a script that writes a standby's settings. The script gets `$bin` and `$data`, and two functions: `settings` prints the lines for
- * postgresql.auto.conf, and `use_secret` lets libpq programs log in. A server's own password never leaves its host. A server that has none,
- * such as a former primary, gets another member's on standard input.
+ * Builds an effect that runs a script to write a standby's settings. The script gets `$bin`, `$data` and two functions:
+ * `settings` prints the lines for postgresql.auto.conf, and `use_secret` lets libpq programs log in. A server's own
+ * password never leaves its host. A server without one, such as a former primary, gets another member's password on
+ * standard input.
  */
 export function buildSettingsEffect(
   server: Server,

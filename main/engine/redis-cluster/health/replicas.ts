@@ -9,10 +9,16 @@ import { showRanges } from "../topology";
 import { shardEvidence } from "./shards";
 import { cluster, type Rule, viewEvidence } from "./views";
 
-/** Of the backlog: beyond it the next lost connection costs a full copy. */
+/**
+ * Lag threshold as a fraction of the replication backlog. If lag exceeds the whole backlog, the next disconnect forces
+ * a full resync.
+ */
 const lagWatchShare = 0.1;
 
-/** A replica that hears nothing for so long; a master pings every ten seconds (`repl-ping-replica-period`). */
+/**
+ * Threshold for the time since a replica last received data from its master. The master pings every 10 seconds
+ * (`repl-ping-replica-period`).
+ */
 const lagWatchSeconds = 20;
 
 export const replicaLinkDown: Rule = {
@@ -89,7 +95,7 @@ export const failoverOff: Rule = {
   },
 };
 
-/** Half or more of the votes on one host: it takes the cluster with it. */
+/** Reports a host that runs at least half of the voting masters. If that host fails, the whole cluster goes down. */
 export const votesOnOneHost: Rule = {
   code: "redis-cluster/VotesOnOneHost",
   level: "watch",

@@ -14,7 +14,7 @@ import {
 import { countSlots, showRanges, without, type KnownNode } from "../topology";
 import { cluster, type Rule, viewEvidence, saysFail } from "./views";
 
-/** A shard whose master the cluster agreed is gone, or whose host says so, and nobody took over. */
+/** Reports a shard whose master is down, according to the cluster or to its host, and has not been replaced. */
 export const shardWithoutMaster: Rule = {
   code: "redis-cluster/ShardWithoutMaster",
   level: "critical",
@@ -43,13 +43,16 @@ export const shardWithoutMaster: Rule = {
       })),
 };
 
-/** It answers, and reaches the others. */
+/** Returns true if the node is serving, reports `cluster_state:ok` and has no peer flagged as failed. */
 function isBack(node: ClusterNode): boolean {
   const known = node.nodes.kind === "value" ? node.nodes.value : [];
   return node.standing.kind === "serving" && !saysFail(node) && known.every(({ failure }) => failure !== "agreed");
 }
 
-/** A master that hung or was cut off for longer than the node timeout: the others take back that it failed two node timeouts after it returned. */
+/**
+ * Reports a master that has returned after hanging or being partitioned for longer than the node timeout. The other
+ * nodes clear its fail flag two node timeouts after it returns.
+ */
 export const masterBack: Rule = {
   code: "redis-cluster/MasterBack",
   level: "critical",
@@ -71,8 +74,9 @@ export const masterBack: Rule = {
 };
 
 /**
- * A shard whose master answers here and is no master to the rest: they agreed that it is gone, or it says itself that it does not serve, and
- * nobody took over. Where nobody serves anything the whole cluster is said to be down.
+ * Reports a shard whose master responds to Evenkeel but does not serve its slots and has not been replaced: either the
+ * cluster has flagged it as failed or it reports `cluster_state:fail`. If no node is serving, ClusterDown is reported
+ * instead.
  */
 export const shardNotServed: Rule = {
   code: "redis-cluster/ShardNotServed",
@@ -100,13 +104,17 @@ export const shardNotServed: Rule = {
 export function isLost(snapshot: ClusterSnapshot, { master }: Shard): boolean {
   const node = nodeById(snapshot, master.id);
   if (!isOwnedByNoOther(snapshot, master)) return false;
-  // One that others still hear is asked at a wrong address, or was only slow; a killed one loses its links at once, and is suspected later.
+  // If peers are still linked to the node, it was polled at the wrong address or was only slow. A killed node loses its
+  // links immediately but is flagged as suspect only later.
   if (node !== null && isGone(node))
     return master.failure !== "none" || (node.standing.kind === "stopped" && !isHeard(snapshot, master));
   return master.failure === "agreed" && (node === null || isUndetermined(node));
 }
 
-/** Of some of its slots no other node says that it owns them; others may own a part already while a view is not up to date. */
+/**
+ * Returns true if at least one of the master's slots is not claimed by another node. Other nodes may already own some
+ * of them while a node's view is out of date.
+ */
 function isOwnedByNoOther(snapshot: ClusterSnapshot, master: KnownNode): boolean {
   const others = claimants(snapshot).flatMap(({ id, own }) => (id === master.id ? [] : own.ranges));
   return without(master.ranges, others).length > 0;

@@ -34,14 +34,14 @@ export const clusterDown: Rule = {
         subject: cluster,
         facts: { members: namesOf(failing) },
         evidence: nodes.flatMap(viewEvidence),
-        // Those that this desktop cannot see may well be the side that serves.
+        // The nodes that Evenkeel cannot reach may be the partition that is still serving.
         ...(unseen.length > 0 && { cannotTell: sentence("redis-cluster/not-all-seen", { members: namesOf(unseen) }) }),
       },
     ];
   },
 };
 
-/** With no node left to ask, no shard is known, so no other rule sees the outage. */
+/** Reports that every node is down. No shard is known in that case, so no other rule detects the outage. */
 export const allNodesDown: Rule = {
   code: "redis-cluster/AllNodesDown",
   level: "critical",
@@ -51,7 +51,10 @@ export const allNodesDown: Rule = {
       : [],
 };
 
-/** A node says so also where slots have no owner, and for some seconds after it was cut off: then there is nobody it does not reach. */
+/**
+ * Reports a node with `cluster_state:fail`. A node also reports that state when slots are unassigned, and for a few
+ * seconds after a partition heals. The list of unreachable peers is empty in those cases.
+ */
 export const nodeCutOff: Rule = {
   code: "redis-cluster/NodeCutOff",
   level: "degraded",
@@ -64,7 +67,10 @@ export const nodeCutOff: Rule = {
     }),
 };
 
-/** After CLUSTER RESET, without its nodes.conf, or as a node of another cluster, one may well say that all is well. */
+/**
+ * Reports a node that knows none of the other nodes: it was reset with CLUSTER RESET, lost its nodes.conf or belongs to
+ * another cluster. Such a node may still report a healthy state.
+ */
 export const nodeOutside: Rule = {
   code: "redis-cluster/NodeOutside",
   level: "degraded",
@@ -75,7 +81,7 @@ export const nodeOutside: Rule = {
       .map((node) => ({ subject: memberSubject(node), facts: { member: node.member }, evidence: viewEvidence(node) })),
 };
 
-/** The same slots claimed by two nodes for themselves, each master by its own word. */
+/** Reports slots that two masters both claim in their own CLUSTER NODES entries. */
 export const splitView: Rule = {
   code: "redis-cluster/SplitView",
   level: "critical",
@@ -102,7 +108,10 @@ export const splitView: Rule = {
   },
 };
 
-/** Another owner of slots in somebody's view than the leading one has, while no two claim them. */
+/**
+ * Reports a node whose slot map differs from the reference view. Slots claimed by two masters are reported by
+ * `splitView`.
+ */
 export const viewsDiffer: Rule = {
   code: "redis-cluster/ViewsDiffer",
   level: "watch",
@@ -125,7 +134,7 @@ export const viewsDiffer: Rule = {
   },
 };
 
-/** `r1: 0-5460; r2: 5461-10922` */
+/** Formats the slots of each master, for example `r1: 0-5460; r2: 5461-10922`. */
 export function layoutText(snapshot: ClusterSnapshot, known: readonly KnownNode[]): string {
   return known
     .filter(({ role, ranges }) => role === "master" && ranges.length > 0)
@@ -134,7 +143,10 @@ export function layoutText(snapshot: ClusterSnapshot, known: readonly KnownNode[
     .join("; ");
 }
 
-/** Nodes that others cannot reach, by who says so. What fewer than half of those who tell hold for agreed is their own view, and no more. */
+/**
+ * Lists the nodes in the given failure state, each with the nodes that report it. A fail flag reported by fewer than
+ * half of the responding peers counts only as a suspicion.
+ */
 function accused(
   snapshot: ClusterSnapshot,
   failure: KnownNode["failure"],

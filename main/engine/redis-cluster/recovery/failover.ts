@@ -32,14 +32,14 @@ import {
   unsettled,
 } from "./judges";
 
-/** What the replica may be behind; the master waits for it to catch up, five seconds at the most. */
+/** The maximum lag of the replica to promote. The master waits at most five seconds for it to catch up. */
 const lagAllowedBytes = 1 << 20;
-/** The server gives up a failover it could not finish after five seconds, and says so in its log alone. */
+/** Redis aborts an unfinished manual failover after five seconds and reports that only in its log. */
 const takesMs = 20_000;
 
 /**
- * Makes a replica the master of its shard while all is well. Nothing is lost: the master holds its writes back until the replica has them all,
- * or nothing happens. That it was so the old master's link shows: it goes on where it was, and needs no whole copy.
+ * Promotes a replica in a healthy shard without data loss: the master pauses writes until the replica has caught up, or
+ * the failover is aborted. The action verifies this by checking that the old master reconnects with a partial resync.
  */
 export const failover: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/failover",
@@ -108,7 +108,9 @@ function objectionsTo(snapshot: ClusterSnapshot, node: ClusterNode): readonly Se
   ].filter((reason) => reason !== null);
 }
 
-/** Its slots and the other replicas of the old master are the new one's. */
+/**
+ * Returns the conditions that the promoted replica owns the old master's slots and that the other replicas follow it.
+ */
 function takenOver(snapshot: ClusterSnapshot, replica: ClusterNode, master: ClusterNode): readonly Condition[] {
   const ranges = snapshot.shards.find((shard) => shard.master.id === master.id)?.master.ranges ?? [];
   const others = snapshot.nodes.filter(
@@ -134,7 +136,7 @@ function failoverStep(
   };
 }
 
-/** Makes a replica the master of a shard whose master is proven gone, by the vote of the other masters. */
+/** Promotes a replica, with a vote of the other masters, in a shard whose master is confirmed down. */
 export const forcedFailover: RecoveryAction<ClusterSnapshot> = {
   ...afterLoss("redis-cluster/forced-failover", "FORCE"),
   risk: "R2",
@@ -146,8 +148,8 @@ export const forcedFailover: RecoveryAction<ClusterSnapshot> = {
 };
 
 /**
- * The same without a vote, where too few masters are left to give one. Those that do not answer must never come back as masters: every one
- * is proven gone by its host, or attested to be switched off.
+ * Promotes a replica without a vote, when too few masters are left to form a majority. Unresponsive masters must never
+ * return as masters, so each must be confirmed down by its host or declared powered off by the operator.
  */
 export const takeover: RecoveryAction<ClusterSnapshot> = {
   ...afterLoss("redis-cluster/takeover", "TAKEOVER"),
@@ -173,7 +175,10 @@ function lostShards(snapshot: ClusterSnapshot): readonly Shard[] {
   return snapshot.shards.filter(({ master }) => lost.includes(nameOfId(snapshot, master.id)));
 }
 
-/** Shards whose master does not serve: proven for a vote, attested where no vote is left. */
+/**
+ * Lists the shards that can be failed over. FORCE requires the master to be confirmed down. TAKEOVER accepts any master
+ * that is not serving and relies on the operator's confirmation.
+ */
 function leaderless(snapshot: ClusterSnapshot, how: "FORCE" | "TAKEOVER"): readonly Shard[] {
   if (how === "FORCE") return lostShards(snapshot);
   return snapshot.shards.filter(({ master }) => nodeById(snapshot, master.id)?.standing.kind !== "serving");
@@ -201,7 +206,7 @@ function afterLoss(
       if (replica === null || shard === undefined || copy === null) return nothingToDo;
       const master = nodeById(snapshot, shard.master.id);
       const isProven = master !== null && isGone(master);
-      // One that comes back all the same is made a replica by the others before it takes a write.
+      // If the old master restarts anyway, the other nodes demote it to a replica before it accepts writes.
       const down = isProven ? keepDown("redis-cluster", master, { isDemotedByOthers: true }) : null;
       const taken = [holds.master(target), holds.owns({ member: target, slots: showRanges(shard.master.ranges) })];
       const leftOut = copiesLeftOut("redis-cluster", target, silentCopies(snapshot, shard));
@@ -230,7 +235,8 @@ function afterLoss(
         assumptions: shardLayout(snapshot, shard.master.id),
         goal: [...taken, ...(isProven ? [holds.replaced(master.member)] : []), ...(down?.goal ?? [])],
         ...(down !== null && { watchMs: down.watchMs }),
-        // Redis would not let it take over, and the old master throws away what only it has once it is back.
+        // Data may be lost: Redis would not promote this replica automatically, and the old master discards its
+        // unreplicated writes when it returns.
         ...((copy.kind !== "current" || (down?.risk ?? leftOut.risk) === "R3") && { risk: "R3" }),
       };
     },
@@ -248,7 +254,10 @@ function ofCopy(copy: HeldCopy, member: string, master: string): readonly Senten
   }
 }
 
-/** Replicas that do not answer, but those that were gone long before their master: they had less than any that stayed. */
+/**
+ * Lists the unresponsive replicas. Those that went down long before their master are excluded, because they have less
+ * data than any remaining replica.
+ */
 function silentCopies(snapshot: ClusterSnapshot, { master, replicas }: Shard): readonly string[] {
   return replicas
     .filter(({ id }) => nodeById(snapshot, id)?.standing.kind !== "serving")

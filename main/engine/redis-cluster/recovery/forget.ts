@@ -8,10 +8,12 @@ import type { KnownNode } from "../topology";
 import { holds, mayLive } from "./judges";
 
 const callMs = 10_000;
-/** A forgotten node is kept out for a minute; who still knows it then brings it back to all. */
+/**
+ * CLUSTER FORGET bans a node for only one minute. Every member must forget it within that time, or gossip adds it back.
+ */
 const mostMembers = 30;
 
-/** Takes a dead node out of every member's list. */
+/** Removes a dead node from the node table of every member. */
 export const forgetNode: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/forget-node",
   risk: "R2",

@@ -12,9 +12,9 @@ import { slotsCall } from "./slots";
 const callMs = 15_000;
 
 /**
- * Gives the slots of shards that are gone with all their copies to the masters that are left, empty: their data is given up. By our own
- * calls and not by redis-cli's `fix --cluster-fix-with-unreachable-masters`, which gives away the slots of every master that its host does
- * not reach, well or not.
+ * Reassigns the slots of shards that have lost their master and all replicas to the remaining masters, abandoning the
+ * data. It avoids redis-cli's `fix --cluster-fix-with-unreachable-masters`, which reassigns the slots of every master
+ * that it cannot reach, even a healthy one.
  */
 export const giveUpLostSlots: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/give-up-lost-slots",
@@ -39,7 +39,7 @@ export const giveUpLostSlots: RecoveryAction<ClusterSnapshot> = {
       const node = nodeById(snapshot, id);
       return node !== null && isGone(node) ? layout("redis-cluster", [node]) : [];
     });
-    // What the others own is theirs before and after.
+    // The remaining masters must keep the slots that they already own.
     const kept = claimants(snapshot).map(({ member, own }) => holds.owns({ member, slots: showRanges(own.ranges) }));
     const given = taken.map(({ node, ranges }) => holds.owns({ member: node.member, slots: showRanges(ranges) }));
     return {
@@ -69,7 +69,10 @@ interface Taken {
   readonly ranges: readonly SlotRange[];
 }
 
-/** A slot on its way from a lost master goes to where its keys were going, the others in even parts to all masters that serve. */
+/**
+ * Assigns each slot that was being migrated from a lost master to its migration target. The other slots are divided
+ * evenly among the serving masters.
+ */
 function shareOut(
   snapshot: ClusterSnapshot,
   lost: readonly { readonly id: string; readonly ranges: readonly SlotRange[] }[],
@@ -95,8 +98,9 @@ function shareOut(
 }
 
 /**
- * As redis-cli does it, but the epoch first: what a node claims with an epoch below that of the owner before it, others tell it to give up
- * again. A slot that has no owner in its eyes cannot be taken from one.
+ * Uses the same commands as redis-cli but bumps the epoch first, because other nodes override a claim whose epoch is
+ * lower than the previous owner's. DELSLOTS is sent only for slots that have an owner in this node's view, because it
+ * fails for the others.
  */
 function takeOver(node: ClusterNode, ranges: readonly SlotRange[]) {
   const wanted = ownersOf([{ id: "wanted", ranges }]);

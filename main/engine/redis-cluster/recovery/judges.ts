@@ -37,7 +37,7 @@ interface OfKnown {
   readonly name: string;
 }
 
-/** What the recoveries of the cluster ask of its servers. */
+/** The conditions that Redis Cluster recovery actions check. */
 export const {
   holds,
   checks,
@@ -48,7 +48,10 @@ export const {
   copies: (now, { member, master }: OfCopy) => copies(now, member, master),
   near: (now, { member, allowedBytes }: OfMember & { readonly allowedBytes: number }) =>
     tooFarBehind(now, member, allowedBytes),
-  /** Whoever copies it now went on where it was: none had anything that it lacks. */
+  /**
+   * Passes if the member has served no additional full resync, which shows that none of its replicas had data that it
+   * lacks.
+   */
   wentOn: (now, { member, fullCopies }: OfMember & { readonly fullCopies: number }) => {
     const node = nodeIn(now, member);
     const sent = node === null ? null : (infoOf(node)?.statistics.fullSyncs ?? null);
@@ -105,7 +108,7 @@ export const {
   noneOpen: (now) => openSlots(now),
   mastersServe: (now) => mastersServe(now),
   joined: (now, { member }: OfMember) => notJoined(now, member),
-  /** Where one member after another forgets it, those that already did no longer tell how it is. */
+  /** Members forget the node one at a time, and those that already have no longer report its state. */
   dead: (now, { id, name }: OfKnown) => {
     const heard = now.nodes.some(
       ({ nodes }) => nodes.kind === "value" && nodes.value.some((one) => one.id === id && one.failure === "none"),
@@ -120,7 +123,7 @@ export const {
     lists(now, member, id) === false ? null : sentence("redis-cluster/still-knows", { member, name }),
 });
 
-/** A member's own list, or null where it was not read. */
+/** Returns whether the member's CLUSTER NODES output lists the node, or null if that output could not be read. */
 function lists(now: ClusterSnapshot, member: string, wantedId: string): boolean | null {
   const reading = nodeIn(now, member)?.nodes;
   return reading?.kind === "value" ? reading.value.some(({ id }) => id === wantedId) : null;
@@ -133,7 +136,7 @@ export function isMaster(now: ClusterSnapshot, member: string): Sentence | null 
     : sentence("redis-cluster/is-not-master", { member });
 }
 
-/** By the replica's own word: whom it copies, with its link up. */
+/** Passes if the replica itself reports that it replicates from `master` and that the link is up. */
 export function copies(now: ClusterSnapshot, member: string, master: string): Sentence | null {
   const node = nodeIn(now, member);
   if (node?.own == null || !isReplica(node)) return sentence("redis-cluster/is-not-replica", { member });
@@ -162,8 +165,9 @@ export function tooFarBehind(now: ClusterSnapshot, member: string, allowedBytes:
 }
 
 /**
- * Voters refuse a shard a second failover within twice the node timeout, and the server answers OK all the same. When the last one was is
- * nowhere told; but every failover makes the replicas connect anew, so a connection younger than that may be one.
+ * Masters refuse to vote for a second failover of a shard within twice the node timeout, but CLUSTER FAILOVER still
+ * returns OK. Redis does not report the time of the last failover. Every failover makes the replicas reconnect, so a
+ * younger connection is treated as a possible recent failover.
  */
 export function unsettled(now: ClusterSnapshot, member: string): Sentence | null {
   const node = nodeIn(now, member);
@@ -171,7 +175,7 @@ export function unsettled(now: ClusterSnapshot, member: string): Sentence | null
   if (node?.own == null || master?.replicas.kind !== "value")
     return sentence("redis-cluster/link-age-unknown", { member });
   const { host } = node.own;
-  // On a host with several servers the youngest is taken: it errs towards waiting.
+  // If the host runs several replicas, use the newest connection, which errs on the side of waiting.
   const ages = master.replicas.value
     .filter(({ address }) => address.startsWith(`${host}:`))
     .map(({ ageSeconds }) => ageSeconds);
@@ -181,7 +185,7 @@ export function unsettled(now: ClusterSnapshot, member: string): Sentence | null
   return ageMs >= neededMs ? null : sentence("redis-cluster/linked-lately", { member, ageMs, neededMs });
 }
 
-/** Null where a majority of the masters with slots serves, by their own words. */
+/** Returns null if a majority of the slot-owning masters respond and are serving. */
 export function noMajority(now: ClusterSnapshot): Sentence | null {
   const all = now.shards.length;
   const needs = Math.floor(all / 2) + 1;
@@ -191,7 +195,10 @@ export function noMajority(now: ClusterSnapshot): Sentence | null {
     : sentence("redis-cluster/no-majority", { serving, needs });
 }
 
-/** Of the replicas of the same master that answer none may have more than this one: what it lacks would be lost. */
+/**
+ * Passes if no responding replica of the same master has a higher offset than this one, because the difference would be
+ * lost.
+ */
 export function mostAdvanced(now: ClusterSnapshot, member: string): Sentence | null {
   const node = nodeIn(now, member);
   const own = node === null ? null : replicationOf(node);
@@ -214,8 +221,8 @@ export function lostMasters(now: ClusterSnapshot): readonly string[] {
 }
 
 /**
- * Replicas of masters that are lost and that may hold a copy of what those held: they answer, or the cluster hears them and this desktop does
- * not. One that does not tell whom it copies may be such a one.
+ * Lists the replicas that may hold the data of a failed master. They either respond to Evenkeel or are reachable only
+ * by the cluster. A replica that does not report its master is included.
  */
 export function copiesOfLost(now: ClusterSnapshot): readonly string[] {
   const lost = now.shards.filter((shard) => isLost(now, shard));
@@ -228,7 +235,10 @@ export function copiesOfLost(now: ClusterSnapshot): readonly string[] {
   return [...new Set([...answering.map(({ member }) => member), ...heard.map((one) => nameOf(now, one))])];
 }
 
-/** Whoever serves one of these slots, or could: a node that claims it, an owner that is not lost, a copy of a lost owner's data. */
+/**
+ * Fails if any of these slots is or could be served: a node claims it, its owner is not down, or a replica still has a
+ * failed owner's data.
+ */
 function servedStill(now: ClusterSnapshot, ranges: readonly SlotRange[]): Sentence | null {
   if (now.leading === null) return sentence("redis-cluster/nobody-tells");
   const wanted = ownersOf([{ id: "wanted", ranges }]);
@@ -266,7 +276,10 @@ export function mastersServe(now: ClusterSnapshot): Sentence | null {
       });
 }
 
-/** It serves, sees the cluster well, is seen by it, and hears its master if it has one. */
+/**
+ * Passes if the node is serving, is not flagged as failing by the cluster and, if it is a replica, is connected to its
+ * master.
+ */
 function notJoined(now: ClusterSnapshot, member: string): Sentence | null {
   const node = nodeIn(now, member);
   if (node?.standing.kind !== "serving" || node.standing.info.persistence?.isLoading === true || node.own === null)
@@ -274,12 +287,12 @@ function notJoined(now: ClusterSnapshot, member: string): Sentence | null {
   const seen = now.leading?.known.find(({ id }) => id === node.id);
   if (seen === undefined || seen.failure !== "none") return sentence("redis-cluster/not-seen-by-others", { member });
   if (node.own.role === "replica") return copies(now, member, nameOfId(now, node.own.masterId ?? ""));
-  // A former master claims its slots until it hears who has them now.
+  // A former master keeps claiming its slots until it learns of the new owner.
   const twice = contested(now).find(({ by }) => by.includes(node));
   return twice === undefined ? null : sentence("redis-cluster/claimed-twice", { members: namesOf(twice.by) });
 }
 
-/** The slots a text names, as `showRanges` writes them. */
+/** Parses slot ranges in the format that `showRanges` produces. */
 function rangesOf(text: string): readonly SlotRange[] {
   return text
     .split(", ")
@@ -298,7 +311,10 @@ function includes(owned: readonly SlotRange[], wanted: readonly SlotRange[]): bo
   });
 }
 
-/** A member whose host does not say that it is stopped; of others nothing but the cluster's own word is known. */
+/**
+ * Fails for a monitored member unless its host confirms that it is stopped. For unmonitored nodes, only the cluster's
+ * fail flag is available.
+ */
 export function mayLive(now: ClusterSnapshot, id: string, name: string): Sentence | null {
   const node = nodeById(now, id);
   return node !== null && node.standing.kind !== "stopped"
@@ -306,10 +322,16 @@ export function mayLive(now: ClusterSnapshot, id: string, name: string): Sentenc
     : null;
 }
 
-/** Of its limit: the keys on their way are in the memory of both, and so are the buffers of its replicas. */
+/**
+ * The fraction of maxmemory that may be used. The rest is headroom for replica buffers and for keys in transit, which
+ * occupy memory on both nodes.
+ */
 const roomShare = 0.9;
 
-/** Why a master could not take so many bytes; null of them where they are not known, which only one without a limit can take. */
+/**
+ * Checks that a master has enough free memory for `bytes` more data. If the size is unknown (null), only a master
+ * without a memory limit passes.
+ */
 export function lacksRoom(now: ClusterSnapshot, member: string, bytes: number | null): Sentence | null {
   const node = nodeIn(now, member);
   const memory = node === null ? null : (infoOf(node)?.memory ?? null);
@@ -322,7 +344,7 @@ export function lacksRoom(now: ClusterSnapshot, member: string, bytes: number | 
     : null;
 }
 
-/** What every plan about one shard rests on. */
+/** Returns the assumptions about a shard's master and replicas that every plan for that shard depends on. */
 export function shardLayout(now: ClusterSnapshot, masterId: string): readonly Condition[] {
   const master = nodeById(now, masterId);
   const replicas = now.nodes.filter((node) => node.own?.masterId === masterId && isReplica(node));

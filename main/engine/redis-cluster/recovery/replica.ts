@@ -14,10 +14,10 @@ import {
 } from "../snapshot";
 import { holds, isMaster, shardLayout } from "./judges";
 
-/** The replica throws its copy away and takes a whole new one. */
+/** The replica discards its data and performs a full resync. */
 const copyMs = 300_000;
 
-/** Lets a replica that its shard can spare copy the master that has none. */
+/** Reassigns a spare replica to a master that has no replica. */
 export const moveReplica: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/move-replica",
   risk: "R1",
@@ -63,7 +63,7 @@ export const moveReplica: RecoveryAction<ClusterSnapshot> = {
   },
 };
 
-/** The first shard without a replica that could take over, whose master serves. */
+/** Returns the first serving master that has no replica eligible for failover. */
 function withoutReplica(snapshot: ClusterSnapshot): ClusterNode | null {
   const shard = snapshot.shards.find(
     ({ master, replicas }) =>
@@ -77,7 +77,7 @@ function objectionsTo(snapshot: ClusterSnapshot, node: ClusterNode): readonly Se
   const master = withoutReplica(snapshot);
   if (master !== null && node.own?.masterId === master.id)
     return [sentence("redis-cluster/copies-it-already", { member: node.member, master: master.member })];
-  // The copy of an empty master is no loss to anybody.
+  // A replica of a master without slots can always be moved.
   const spare = own === null || own.replicas.filter((one) => isEligible(snapshot, one)).length > 1;
   return [
     spare ? null : sentence("redis-cluster/only-replica", { member: node.member }),

@@ -9,7 +9,7 @@ import { holds, lostMasters } from "./judges";
 
 export const nodeSteps = processSteps("redis-cluster", { ...holds, runs: holds.joined }, serverTimes);
 
-/** Stops a replica and starts it again, or ends one that hangs. A master must hand its shard over first. */
+/** Restarts a replica or a hung node. A master must fail over to a replica first. */
 export const restartNode: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/restart-node",
   risk: "R2",
@@ -26,7 +26,8 @@ export const restartNode: RecoveryAction<ClusterSnapshot> = {
     const before = layout("redis-cluster", [node]);
     const joined = [holds.joined(target)];
     return {
-      // It may have been promoted since, as while others had their turn.
+      // Check that the node owns no slots, because it may have been promoted since planning, for example during a
+      // rolling restart.
       steps: nodeSteps.restart(node, [...before, holds.ownsCount({ member: target, count: 0 })], joined),
       warnings: [
         ...lossOf(snapshot, node),
@@ -39,7 +40,7 @@ export const restartNode: RecoveryAction<ClusterSnapshot> = {
   },
 };
 
-/** Starts a server that its host says does not run. */
+/** Starts a server that its host reports as stopped. */
 export const startNode: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/start-node",
   risk: "R2",
@@ -79,14 +80,20 @@ function emptiedWarning(snapshot: ClusterSnapshot, node: ClusterNode): readonly 
     : [sentence(`redis-cluster/warning.${starts}`, { member: node.member, replicas: emptied.join(", ") })];
 }
 
-/** What a restart may lose: the only copy of a shard's data that is left, where it is in its memory alone, and what others copy of it. */
+/**
+ * Warns if the node holds the only copy of its shard's data and does not persist it. A restart would lose that data,
+ * and its replicas would resync from an empty master.
+ */
 function lossOf(snapshot: ClusterSnapshot, node: ClusterNode): readonly Sentence[] {
   return isOnlyCopy(snapshot, node) && mayStartEmpty(node)
     ? [sentence("redis-cluster/warning.memory-only", { member: node.member }), ...emptiedWarning(snapshot, node)]
     : [];
 }
 
-/** No other server is known to serve the shard, or to be able to take it over; where nobody tells the layout none is. */
+/**
+ * Returns true if no other server is known to serve the shard or to be eligible for failover. Also returns true if the
+ * cluster layout is unknown.
+ */
 function isOnlyCopy(snapshot: ClusterSnapshot, node: ClusterNode): boolean {
   if (snapshot.leading === null) return true;
   const shard = snapshot.shards.find(
@@ -98,31 +105,34 @@ function isOnlyCopy(snapshot: ClusterSnapshot, node: ClusterNode): boolean {
   return !isMasterThere && !others.some((one) => isEligible(snapshot, one));
 }
 
-/** Who copies a master that may start without its data, and loses its own by that. */
+/** Lists the replicas that would lose their data if this master started empty. */
 function emptiedBy(snapshot: ClusterSnapshot, node: ClusterNode): readonly string[] {
   if (!mayStartEmpty(node)) return [];
-  // Nobody tells who copies whom: it may be any that is not known to be stopped.
+  // The replication topology is unknown, so any node that is not known to be stopped may be a replica.
   if (snapshot.leading === null)
     return snapshot.nodes.filter((one) => one !== node && one.standing.kind !== "stopped").map(({ member }) => member);
   const replicas = snapshot.shards.find(({ master }) => master.id === node.id)?.replicas ?? [];
   return replicas.filter(({ id }) => !isStopped(snapshot, id)).map((one) => nameOf(snapshot, one));
 }
 
-/** One that this desktop does not see may well run. */
+/** An unreachable node does not count as stopped, because it may still be running. */
 function isStopped(snapshot: ClusterSnapshot, id: string): boolean {
   return nodeById(snapshot, id)?.standing.kind === "stopped";
 }
 
-/** A master with slots is not restarted while a replica could take its place; one that hangs may still be the only copy. */
+/**
+ * Blocks the restart of a master that owns slots until it has failed over. The exception is a hung master without an
+ * eligible replica.
+ */
 function objectionsTo(snapshot: ClusterSnapshot, node: ClusterNode): readonly Sentence[] {
   const shard = snapshot.shards.find(({ master }) => master.id === node.id);
   const slots = countSlots(shard?.master.ranges ?? node.own?.ranges ?? []);
   const uncontrolled = controlObjections("redis-cluster", node);
-  // It may own slots.
+  // The node's CLUSTER NODES entry is unavailable, so it may own slots.
   if (!isGone(node) && node.own === null) return [sentence("redis-cluster/not-told", { member: node.member })];
   if (slots === 0) return uncontrolled;
   const canHandOver = shard?.replicas.some((one) => isEligible(snapshot, one)) ?? true;
-  // One that hangs serves nobody; where no replica could take its place, ending it is all that is left.
+  // A hung master serves no clients. If no replica can take over, restarting it is the only option.
   return isGone(node) && !canHandOver
     ? uncontrolled
     : [sentence("redis-cluster/fail-over-first", { member: node.member, slots })];

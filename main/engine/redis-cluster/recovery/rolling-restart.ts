@@ -5,7 +5,7 @@ import { failover } from "./failover";
 import { checks, holds } from "./judges";
 import { nodeSteps, restartNode } from "./restart";
 
-/** Restarts every server: the replicas, then each master once one of them has taken its shard over. */
+/** Restarts every server: first the replicas, then each master after it has failed over to a replica. */
 export const rollingRestart = oneAfterTheOther<ClusterSnapshot>({
   action: "redis-cluster/rolling-restart",
   between: { holds: holds.allCopy, check: checks.allCopy },

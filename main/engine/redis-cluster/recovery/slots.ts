@@ -13,20 +13,22 @@ import { findContainer, toolCommand } from "../../shared/control/container";
 const callMs = 15_000;
 const fixMs = 600_000;
 const chunkMs = 600_000;
-/** A chunk is what is under way when a person says stop. */
+/** Slots are moved in chunks. If the operator stops the run, the current chunk still finishes. */
 const chunkBytes = 256 << 20;
 const chunkSlots = 512;
 const mostChunks = 40;
 
 /**
- * redis-cli's own cluster manager, run on a host of the cluster: it moves the keys of a slot one after the other. The node it is given must
- * be named as the others know it: it tells masters to send keys to that very address, and on another host 127.0.0.1 is the sender itself.
+ * Builds a `redis-cli --cluster` command, which runs on a cluster host and migrates keys in batches. The node must be
+ * given by the address that its peers use. redis-cli tells masters to send keys to that exact address, and 127.0.0.1
+ * would point at the sender itself.
  */
 function manager(node: ClusterNode, ...words: readonly string[]): Extract<Effect, { readonly kind: "run" }> {
   const { programDirectory, host, port, tls, certFile, keyFile } = node.site.settings;
   const address = node.own === null || node.own.host === "" ? `${host}:${port}` : `${node.own.host}:${node.own.port}`;
   const [verb = "", ...rest] = words;
-  // It runs on the host, where files of this desktop are not; who the servers are it is told by their addresses.
+  // The command runs on the host, so it cannot use certificate files from this computer. Servers are identified only by
+  // address, without certificate verification.
   const files = tls && certFile.startsWith("host:") ? ["--cert", certFile.slice(5), "--key", keyFile.slice(5)] : [];
   const secured = tls ? ["--tls", "--insecure", ...files] : [];
   const program = `${programDirectory}/${infoOf(node)?.product === "Valkey" ? "valkey-cli" : "redis-cli"}`;
@@ -38,7 +40,10 @@ function manager(node: ClusterNode, ...words: readonly string[]): Extract<Effect
   };
 }
 
-/** Gives slots to a node, or takes them from it, in its own eyes. Ranges came with 7.0; an older server takes each slot by its number. */
+/**
+ * Builds the command that adds slots to, or removes them from, a node's own slot table. The range commands need Redis
+ * 7.0, so older servers receive each slot number.
+ */
 export function slotsCall(node: ClusterNode, verb: "ADD" | "DEL", ranges: readonly SlotRange[]): RedisCall {
   const takesRanges = Number.parseInt(infoOf(node)?.version ?? "0", 10) >= 7;
   const words = ranges.flatMap(({ from, to }) =>
@@ -51,12 +56,12 @@ export function slotsCall(node: ClusterNode, verb: "ADD" | "DEL", ranges: readon
   };
 }
 
-/** The master that the manager is run beside; any that serves will do. */
+/** Returns a master on whose host redis-cli can run. Any serving master will do. */
 function anyMaster(snapshot: ClusterSnapshot): ClusterNode | null {
   return claimants(snapshot)[0] ?? null;
 }
 
-/** Gives slots that nobody owns to a master; the keys, if there were any, are where they were. */
+/** Assigns the unassigned slots to a master. Existing keys are not moved. */
 export const assignSlots: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/assign-slots",
   risk: "R2",
@@ -102,12 +107,12 @@ export const assignSlots: RecoveryAction<ClusterSnapshot> = {
   },
 };
 
-/** Masters that answer, whether they own slots yet or not. */
+/** Lists the masters that respond, including those without slots. */
 function serving(snapshot: ClusterSnapshot): readonly ClusterNode[] {
   return snapshot.nodes.filter((node) => node.own?.role === "master" && infoOf(node)?.replication?.role === "master");
 }
 
-/** Brings moves of slots to their end that were left unfinished. */
+/** Completes unfinished slot migrations. */
 export const finishOpenSlots: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/finish-open-slots",
   risk: "R2",
@@ -150,7 +155,10 @@ function claimedTwice(snapshot: ClusterSnapshot): Sentence | null {
 export const rebalanceBySlots = rebalance("slots");
 export const rebalanceByBytes = rebalance("bytes");
 
-/** Moves slots until the masters have their share, in chunks: a run can be stopped after each, and every state between is whole. */
+/**
+ * Moves slots in chunks until the masters are balanced. The cluster is consistent after each chunk, so the run can be
+ * stopped there.
+ */
 function rebalance(evened: Evened): RecoveryAction<ClusterSnapshot> {
   return {
     action: `redis-cluster/rebalance-by-${evened}`,
@@ -202,7 +210,7 @@ function rebalance(evened: Evened): RecoveryAction<ClusterSnapshot> {
   };
 }
 
-/** Whom all that is to come would make too full. */
+/** Fails if a destination master lacks the memory for all the slots that it would receive. */
 function noRoom(snapshot: ClusterSnapshot, moves: readonly SlotMove[]): Sentence | null {
   const takers = [...new Set(moves.map(({ to }) => to))];
   const reasons = takers.map((taker) => {

@@ -25,7 +25,7 @@ import { listSilentReplicas } from "../../shared/redis-server/replica-health";
 type Snapshot = ReplicationSnapshot;
 type WithMaster = OfMember & { readonly master: string };
 
-/** Three of the master's pings. Without traffic, a link to a dead host stays up until `repl-timeout`. */
+/** Three times the master's ping interval. Without traffic, a link to a dead host stays up until `repl-timeout`. */
 const silentLinkSeconds = 30;
 
 export const { holds, checks, judges } = conditionsOf<Snapshot>("redis-replication")({
@@ -146,7 +146,10 @@ function checkNoLiveSource(now: Snapshot): Sentence | null {
     : sentence("redis-replication/source-alive", { member: receiver.member, source: nameSource(now, receiver) });
 }
 
-/** Replicas with another history cannot be compared; the plan names them and raises its risk. */
+/**
+ * Replicas with a different replication ID cannot be compared by offset. The plan warns about them and raises its risk
+ * level.
+ */
 function checkMostAdvanced(now: Snapshot, member: string): Sentence | null {
   const server = findServer(now, member);
   if (server === null) return sentence("redis-replication/is-not-replica", { member });

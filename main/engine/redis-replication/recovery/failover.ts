@@ -86,13 +86,13 @@ export const failover: RecoveryAction<ReplicationSnapshot> = {
   },
 };
 
-/** A cascade keeps its shape, and a fenced server keeps its data until the operator rejoins it. */
+/** Chained replicas keep their current source, and a fenced server keeps its data until the operator rejoins it. */
 function needsRepointing(snapshot: ReplicationSnapshot, replica: Server): boolean {
   const source = findSource(snapshot, replica);
   return !isFenced(replica) && (source === null || getReplicaState(source) === null || isFenced(source));
 }
 
-/** The replicas may have missed an earlier failover, so the server that they point at is not the only suspect. */
+/** The replicas may have missed an earlier failover, so a server that they do not follow may also be a master. */
 function mayBeMaster(snapshot: ReplicationSnapshot, server: Server): boolean {
   const isFollowed = listReplicas(snapshot).some((replica) => findSource(snapshot, replica) === server);
   return isFollowed || server.standing.kind === "hung" || (readSavedMaster(server) ?? "") === "";

@@ -29,7 +29,10 @@ import { quote } from "../../../ssh/quote";
 import { findContainer, runtimeCommand } from "../../shared/control/container";
 import { controlOfServer } from "../../shared/redis-server/settings";
 
-/** Makes one of several masters read-only. It keeps its data, so that the operator can copy out what only it has. */
+/**
+ * Makes one of several masters read-only. The server keeps its data, so the operator can export writes that exist only
+ * there.
+ */
 export const fence: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/fence",
   risk: "R2",
@@ -40,7 +43,7 @@ export const fence: RecoveryAction<ReplicationSnapshot> = {
       checks.noSentinel(snapshot),
       listMasters(snapshot).length < 2 ? sentence("redis-replication/no-second-master") : null,
     ),
-  // A master that returns after a failover has lost its replicas, so it comes first.
+  // List the master with the fewest replicas first, because a stale master that returns after a failover has none.
   targets: (snapshot) =>
     listMasters(snapshot)
       .toSorted((one, other) => countReplicas(one) - countReplicas(other))
@@ -133,7 +136,9 @@ export const rejoin: RecoveryAction<ReplicationSnapshot> = {
   },
 };
 
-/** A failover switches a container's restart policy off, and only a start by Evenkeel restores it. */
+/**
+ * A failover disables a container's restart policy, and Evenkeel restores the policy only when it starts the container.
+ */
 function describeRestartPolicy(server: Server): readonly Sentence[] {
   const container = findContainer(controlOfServer(server.site));
   if (container === null || !isFenced(server) || ["", "no"].includes(container.restartPolicy)) return [];
@@ -141,7 +146,7 @@ function describeRestartPolicy(server: Server): readonly Sentence[] {
   return [sentence("redis-replication/warning.restart-policy", { node: server.node, command })];
 }
 
-/** The master was promoted from the stream that this replica last received. */
+/** Returns true if the replica's replication ID matches the master's current or previous ID. */
 function isMasterDescendant(replica: Server, master: Server): boolean {
   const own = replicationOf(replica);
   const current = replicationOf(master);

@@ -4,18 +4,27 @@ import { formatAddress, type Address } from "../../shared/redis-server/address";
 import { rewriteFile } from "../../shared/rewrite-file";
 import type { Server } from "../snapshot";
 
-/** The master that the configuration file names, as `host:port`. Empty if the server would start as a master; null if unread. */
+/**
+ * Returns the master named in the configuration file, as `host:port`. Returns an empty string if the server would start
+ * as a master, or null if the file was not read.
+ */
 export function readSavedMaster({ config }: Server): string | null {
   if (config?.kind !== "value") return null;
   const [host = "", port = ""] = (config.value.directives.get("replicaof") ?? "").split(/\s+/);
   return host === "" || host.toLowerCase() === "no" ? "" : formatAddress({ host, port: Number(port) });
 }
 
-/** Only the one directive changes. CONFIG REWRITE would also save every other runtime setting, and needs a running server. */
+/**
+ * Changes only the `replicaof` directive. CONFIG REWRITE would also save every other runtime setting, and needs a
+ * running server.
+ */
 const replaceRole = `tolower($1) != "replicaof" && tolower($1) != "slaveof" { print }
 END { if (word[1] != "") print "replicaof", word[1], word[2] }`;
 
-/** The edit that makes a server start as a replica of `master`, or as a master for null. Returns the reason if no edit can do that. */
+/**
+ * Builds the file edit that makes a server start as a replica of `master`, or as a master if `master` is null. Returns
+ * the reason if the file cannot be edited.
+ */
 export function planRoleEdit(server: Server, master: Address | null): Effect | Sentence {
   const { member, config, configAccount, site } = server;
   if (config === null) return sentence("redis-replication/unsaved.no-file", { member });

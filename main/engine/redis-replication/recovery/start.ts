@@ -21,7 +21,7 @@ type Plan = Omit<PlannedSteps, "assumptions">;
 
 export const serverSteps = processSteps("redis-replication", { ...holds, runs: holds.serving }, serverTimes);
 
-/** A server saves its snapshot just before it closes its links. */
+/** Allows for the short delay between a server saving its RDB file and closing its replica links at shutdown. */
 const shutdownSlackSeconds = 2;
 
 function planStart(server: Server, preconditions: readonly Condition[]): Fragment {
@@ -30,7 +30,7 @@ function planStart(server: Server, preconditions: readonly Condition[]): Fragmen
   return { steps: [{ ...step, preconditions: [holds.stopped(server.member), ...preconditions] }], goal };
 }
 
-/** The monitored server that a server's configuration file names as its master. */
+/** Returns the monitored server that this server's configuration file names as its master. */
 export function findSavedSource(snapshot: ReplicationSnapshot, server: Server): Server | null {
   const saved = readSavedMaster(server) ?? "";
   return saved === "" ? null : matchAddress(snapshot.servers, server.site, parseAddress(saved));
@@ -72,7 +72,10 @@ export function planStartAsReplica(snapshot: ReplicationSnapshot, server: Server
   );
 }
 
-/** Starts a stopped server while no master is running. Replicas discard their data for whatever a starting master has loaded. */
+/**
+ * Starts a stopped server while no master is running. If it starts as a master, its replicas replace their data with
+ * the data that it loads.
+ */
 export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: Server): Plan {
   const { member } = server;
   const start = planStart(server, [holds.noMaster(), holds.noSentinel()]);
@@ -122,7 +125,9 @@ function hasDataFiles({ config }: Server): boolean | null {
     : snapshotAgeSeconds !== null;
 }
 
-/** The server would load an append-only file, or a snapshot that is at least as new as what its replicas received. */
+/**
+ * Returns true if the server would load an append-only file, or an RDB file at least as recent as its replicas' data.
+ */
 function hasCurrentData(server: Server, replicas: readonly Server[]): boolean {
   const { config } = server;
   if (config?.kind !== "value" || hasDataFiles(server) !== true) return false;

@@ -10,10 +10,10 @@ import { holds } from "./conditions";
 import { planRoleEdit, readSavedMaster } from "./saved-role";
 
 export const commandMs = 20_000;
-/** A full resync takes as long as the data set is large. */
+/** The timeout is long because a full resync takes time in proportion to the dataset size. */
 export const resyncMs = 300_000;
 
-/** Part of a plan. */
+/** A partial plan that `joinFragments` combines with others. */
 export type Fragment = Partial<Pick<PlannedSteps, "steps" | "warnings" | "goal" | "objections" | "risk">>;
 
 export function joinFragments(...fragments: readonly Fragment[]): Omit<PlannedSteps, "assumptions"> {
@@ -39,8 +39,9 @@ export function getAddress({ site }: Server): Address {
 }
 
 /**
- * Writes a server's role to its configuration file: a replica of `master`, or a master for null. If that is impossible, the plan says
- * why and is R3, because the next restart would bring the old role back.
+ * Plans writing a server's role to its configuration file: a replica of `master`, or a master if `master` is null. If
+ * that is impossible, the plan explains why and is marked as risking data loss, because the next restart would restore
+ * the old role.
  */
 export function saveRole(server: Server, master: Address | null, preconditions: readonly Condition[]): Fragment {
   const { member, node } = server;
@@ -62,7 +63,8 @@ export function saveRole(server: Server, master: Address | null, preconditions: 
   } as const;
   if ("kind" in edit)
     return { steps: [{ ...step, effect: edit, changes: true, postconditions: [saved] }], warnings, goal: [saved] };
-  // The login cannot read the file, but the running server may be able to write it. Only its reply shows the result.
+  // The SSH user cannot read the file, but the running server may be able to write it. The result can be verified only
+  // from the server's reply.
   if (canRewriteConfig(server))
     return { steps: [{ ...step, effect: buildCall(server, "CONFIG", "REWRITE"), changes: false, postconditions: [] }] };
   return { warnings: [edit, describeManualSave(member, master)], risk: "R3" };
@@ -120,7 +122,7 @@ export function buildPromoteStep(server: Server, preconditions: readonly Conditi
   };
 }
 
-/** Why `replica` could not replicate from `master`. */
+/** Returns the reason why `replica` could not replicate from `master`, or null. */
 export function checkCanFollow(replica: Server, master: Server): Sentence | null {
   const facts = { member: replica.member, master: master.member, address: master.site.settings.announced };
   const isUnreachable =
@@ -148,7 +150,7 @@ function hasDirective({ config }: Server, name: string): boolean | null {
   return config?.kind === "value" ? (config.value.directives.get(name) ?? "") !== "" : null;
 }
 
-/** Why a new master would reject writes with only `followerCount` replicas. */
+/** Fails if the new master would reject writes because `followerCount` is below `min-replicas-to-write`. */
 export function checkEnoughFollowers({ member, replicasNeeded }: Server, followerCount: number): Sentence | null {
   return replicasNeeded?.kind === "value" && replicasNeeded.value > followerCount
     ? sentence("redis-replication/too-few-replicas", { member, needed: replicasNeeded.value, count: followerCount })

@@ -33,9 +33,9 @@ import {
 } from "./steps";
 
 const allowedBytes = 1 << 20;
-/** The master resumes writes if the replica has not caught up by then. */
+/** The master resumes writes if the replica has not caught up within this time. */
 const catchUpMs = 5_000;
-/** More replicas than any master has. */
+/** A `min-replicas-to-write` value that no master can satisfy, used to block writes. */
 const blockingReplicaCount = 9_999;
 
 /** Exchanges the roles of the master and one replica without losing an acknowledged write. */
@@ -117,8 +117,8 @@ function buildRewriteCheck(server: Server, preconditions: readonly Condition[]):
 }
 
 /**
- * FAILOVER pauses writes, waits for the replica, and demotes the master before it promotes the replica. It takes the replica's address
- * exactly as INFO lists it. Null before Redis 6.2, or if NAT hides that address.
+ * FAILOVER pauses writes, waits for the replica, and demotes the master before it promotes the replica. It needs the
+ * replica's address exactly as INFO lists it. Returns null before Redis 6.2, or if NAT hides that address.
  */
 function planFailoverCommand(
   snapshot: ReplicationSnapshot,
@@ -154,12 +154,13 @@ function planFailoverCommand(
       steps: [step],
       warnings: [sentence("redis-replication/warning.writes-paused", { master: master.member, pauseMs: catchUpMs })],
     },
-    // The listed address may differ from the announced one. This step also ends the part that can be rolled back.
+    // Repoint the old master, because the address in INFO may differ from the announced one. The run cannot be rolled
+    // back after this step.
     repoint(master, candidate),
   );
 }
 
-/** Without FAILOVER, an unreachable `min-replicas-to-write` stops writes while replication continues. */
+/** If FAILOVER is unavailable, an unsatisfiable `min-replicas-to-write` blocks writes while replication continues. */
 function planWriteBlock(master: Server, candidate: Server, preconditions: readonly Condition[]): Fragment {
   const { member, node, replicasNeeded } = master;
   if (replicasNeeded?.kind !== "value")

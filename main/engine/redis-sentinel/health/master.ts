@@ -44,7 +44,7 @@ export const noMaster: Rule = {
   find: (snapshot) => {
     if (mastersOf(snapshot).length > 0) return [];
     const { told } = snapshot;
-    // The sentinels' own master may not be in the inventory: then nobody has asked it.
+    // The master that the sentinels advertise may be missing from the inventory, in which case it was not polled.
     const isElsewhere = told !== null && !snapshot.data.some(({ member }) => member === nameAt(snapshot, told.address));
     const unseen = [
       ...snapshot.data.filter(isUndetermined).map(({ member }) => member),
@@ -67,7 +67,10 @@ export function isActing({ master }: Sentinel): boolean {
   return master.kind === "value" && master.value.flags.includes("failover_in_progress");
 }
 
-/** Sentinels tell clients what they were told to watch: on any other host that address is the client's own. */
+/**
+ * Reports a master that is monitored at a loopback address. Sentinels give that address to clients, and on any other
+ * host it points at the client's own machine.
+ */
 export const masterOnLoopback: Rule = {
   code: "redis-sentinel/MasterOnLoopback",
   level: "critical",
@@ -78,7 +81,7 @@ export const masterOnLoopback: Rule = {
   },
 };
 
-/** Clients are sent to a server that says of itself that it is no master. */
+/** Reports that the sentinels send clients to a server that is actually a replica. */
 export const masterNotAsTold: Rule = {
   code: "redis-sentinel/MasterNotAsTold",
   level: "critical",
@@ -92,8 +95,9 @@ export const masterNotAsTold: Rule = {
 };
 
 /**
- * A server that takes writes as the master while clients are sent to one that is not seen to serve here: another host's, or no member at
- * all. Its writes are thrown away once it hears the sentinels. One that is being promoted is told only some moments later.
+ * Reports a server that accepts writes as a master while the sentinels advertise another one that is down, unreachable
+ * or not in the inventory. Its writes are discarded once the sentinels reconfigure it. During a failover this is
+ * expected briefly, because the new master is advertised after its promotion.
  */
 export const masterUntold: Rule = {
   code: "redis-sentinel/MasterUntold",

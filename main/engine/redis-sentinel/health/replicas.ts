@@ -27,7 +27,7 @@ function eachReplica(
     });
 }
 
-/** A replica that copies another than the master the sentinels tell. */
+/** Reports a replica that replicates from a server other than the master that the sentinels advertise. */
 export const replicaAstray: Rule = {
   code: "redis-sentinel/ReplicaAstray",
   level: "degraded",
@@ -36,7 +36,7 @@ export const replicaAstray: Rule = {
     const { told } = snapshot;
     const master = told === null ? null : dataAt(snapshot, told.address);
     if (told === null || source === told.address || master === server) return null;
-    // Of two addresses that are nobody's here, one may be another name of the other.
+    // If neither address matches a monitored server, they may be two names for the same server.
     if (dataAt(snapshot, source ?? "") === master) return null;
     if (isChained(snapshot, server)) return null;
     return {
@@ -69,7 +69,7 @@ export const noGoodReplica: Rule = {
   level: "degraded",
   find: (snapshot) => {
     if (snapshot.data.some((one) => isEligible(snapshot, one))) return [];
-    // Whether a replica that has lost its link may still be promoted is for a sentinel to tell.
+    // Only a sentinel can determine whether a disconnected replica is still eligible for promotion.
     const judges = replicasOf(snapshot).some(hasLostLink) ? snapshot.sentinels : [];
     const unseen = [...snapshot.data, ...judges].filter(isUndetermined);
     return [

@@ -15,7 +15,7 @@ import {
 } from "../snapshot";
 import { cluster, type Rule, type Level, isActing } from "./master";
 
-/** Sentinels that name different masters, or know of different failovers. */
+/** Reports sentinels that disagree on the master's address or configuration epoch. */
 export const sentinelsDisagree: Rule = {
   code: "redis-sentinel/SentinelsDisagree",
   level: "critical",
@@ -36,17 +36,20 @@ export const sentinelsDisagree: Rule = {
           says: told.map(({ one, says }) => `${one.member}: ${says}`).join(", "),
         },
         evidence: told.map(({ one }) => one.master.evidence.id),
-        // Each takes the new master over in turn while a failover goes on.
+        // Disagreement is expected during a failover, because the sentinels learn of the new master one after another.
         ...(told.some(({ one }) => isActing(one)) && { level: "watch" }),
       },
     ];
   },
 };
 
-/** Each hears of the others within seconds of its start, by what they publish on the master. */
+/** A sentinel discovers its peers within seconds of starting, from the messages that they publish on the master. */
 const settledSeconds = 30;
 
-/** Sentinels that do not know each other cannot vote together, and nobody else tells: two with one id take each other for themselves. */
+/**
+ * Reports a sentinel that does not know all its peers. Such sentinels cannot vote together, and nothing else reports
+ * the problem. One cause is a duplicate ID, which makes each ignore the other's messages as its own.
+ */
 export const sentinelsUnknown: Rule = {
   code: "redis-sentinel/SentinelsUnknown",
   level: "degraded",
@@ -80,7 +83,8 @@ export function flagged(
       const first = seen[0];
       if (first?.master.kind !== "value") return [];
       const master = dataAt(snapshot, first.master.value.address);
-      // One that answers here as the master is most often one that they may not ask: a password was changed, and not told to them.
+      // If the master responds to Evenkeel, the sentinels most likely cannot authenticate, because its password was
+      // changed without updating them.
       const isServing = master !== null && replicationOf(master)?.role === "master";
       const facts = {
         master: nameAt(snapshot, first.master.value.address),
@@ -112,7 +116,10 @@ function bySentinel(
   };
 }
 
-/** What one sentinel cannot reach others may: it is critical only where none of all has the votes. */
+/**
+ * Reports a sentinel that cannot reach enough peers to fail over. This is critical only if no other sentinel has enough
+ * votes either.
+ */
 export const noQuorum: Rule = {
   code: "redis-sentinel/NoQuorum",
   level: "critical",
@@ -144,9 +151,10 @@ export const noQuorum: Rule = {
 };
 
 /**
- * Where all sentinels there are can be reached and are too few, none can be started: the quorum itself asks for more than there are. One that was
- * just started or reset knows nobody, so those that are kept here and those that any other one knows count as well; and one alone is told to
- * have company, never to decide alone.
+ * Chooses the remedy. If all sentinels are reachable and still too few, the quorum is higher than the number of
+ * sentinels and must be lowered. The total also counts sentinels in the inventory and those known to peers, because a
+ * newly started or reset sentinel knows none. For a single sentinel, the advice is always to add more and never to
+ * lower the quorum.
  */
 function wayOutOf(
   snapshot: SentinelSnapshot,
@@ -174,7 +182,7 @@ export const tilt = bySentinel(
   ({ info }) => info.evidence.id,
 );
 
-/** Who is still counted by the sentinels and answers nobody. */
+/** A sentinel or replica that the sentinels still list although it is down. */
 interface Ghost {
   readonly kind: "sentinel" | "replica";
   readonly address: string;
@@ -201,7 +209,7 @@ function isDown(flags: readonly string[]): boolean {
   return flags.includes("s_down") || flags.includes("o_down");
 }
 
-/** The member at an address a sentinel tells, of either kind. */
+/** Returns the name of the sentinel or data server at an address that a sentinel reports. */
 export function memberAt(snapshot: SentinelSnapshot, address: string): string {
   const sentinel = snapshot.sentinels.find(({ site }) => site.settings.announced === address);
   return sentinel?.member ?? nameAt(snapshot, address);
@@ -227,7 +235,7 @@ export const nodePartlyRead = wherePartlyRead<SentinelSnapshot>("redis-sentinel/
     })),
 );
 
-/** Nobody watches: a dead master stays dead. */
+/** Reports that no sentinel is monitoring the master, so a failed master would not be replaced. */
 export const nobodyWatches: Rule = {
   code: "redis-sentinel/NobodyWatches",
   level: "critical",

@@ -16,7 +16,7 @@ function describe(address: string, evidence: string): UnmonitoredMember {
   return { name: address, address, evidence: [evidence] };
 }
 
-/** GhostCounted reports the members that are down. */
+/** Members that are down are skipped here, because the GhostCounted finding reports them. */
 function isUp({ flags }: { readonly flags: readonly string[] }): boolean {
   return !flags.includes("s_down");
 }
@@ -30,7 +30,10 @@ function listUnknownServers(snapshot: SentinelSnapshot, { master, replicas }: Se
   ].filter(({ address }) => dataAt(snapshot, address) === null);
 }
 
-/** A sentinel may announce an address other than the stored one, so only a surplus counts. */
+/**
+ * A sentinel may announce an address other than the stored one, so report only if more sentinels are listed than are
+ * monitored.
+ */
 function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentinel): readonly UnmonitoredMember[] {
   const listed = sentinels.kind === "value" ? sentinels.value.filter(isUp) : [];
   if (listed.length < snapshot.sentinels.length) return [];
@@ -39,7 +42,10 @@ function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentine
     .map(({ address }) => describe(address, sentinels.evidence.id));
 }
 
-/** Sentinel lists a new replica only after up to ten seconds, and a cascading one never. */
+/**
+ * Reads replicas from the server's INFO, because Sentinel takes up to ten seconds to list a new replica and never lists
+ * a chained one.
+ */
 function listUnknownReplicas(snapshot: SentinelSnapshot, server: DataServer): readonly UnmonitoredMember[] {
   const listed = (replicationOf(server)?.replicas ?? []).map(formatAddress);
   const possibleFollowers = snapshot.data.filter(

@@ -16,14 +16,17 @@ export interface DownAfterChange {
   readonly restore: readonly Step[];
   readonly warnings: readonly Sentence[];
   readonly objections: readonly Sentence[];
-  /** No sentinel takes the pause for a dead master. */
+  /**
+   * Passes if `down-after-milliseconds` is high enough that no sentinel mistakes the write pause for a failed master.
+   */
   readonly isPatient: Condition;
 }
 
 /**
- * A write pause also blocks the sentinels' PUBLISH, and the PINGs behind it. If it outlasts `down-after-milliseconds`, the sentinels
- * promote a replica of their own choice. So that setting is raised for the length of the run where it is too short.
- * All commands go through the host of `asked`, so that losing the SSH connection to another host cannot block the restore.
+ * A write pause also blocks the sentinels' PUBLISH and the PINGs queued behind it. If it outlasts
+ * `down-after-milliseconds`, the sentinels start their own failover, so a value that is too low is raised for the
+ * duration of the run. All commands are sent from the host of `asked`, so that losing the SSH connection to another
+ * host cannot block the restore.
  */
 export function planDownAfterChange(
   snapshot: SentinelSnapshot,

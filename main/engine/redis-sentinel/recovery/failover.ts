@@ -32,21 +32,26 @@ import { wordsOf } from "./replica";
 import { canPauseWrites } from "../../shared/redis-server/version";
 import { planDownAfterChange } from "./down-after";
 
-/** What the replica to be promoted may be behind; it does not wait for the rest. */
+/** The maximum lag of the replica to promote. Sentinel does not wait for it to catch up. */
 const lagAllowedBytes = 1 << 20;
-/** The old master is told to be a replica some ten seconds after the new one is one; a whole copy may follow. */
+/** Sentinel demotes the old master about ten seconds after the promotion, and a full resync may follow. */
 const takesMs = 60_000;
-/** The longest that the master's writes wait in all, whatever becomes of this desktop and of the master's host. */
+/**
+ * The maximum total write pause. The pause expires even if Evenkeel exits or loses its connection to the master's host.
+ */
 const holdMs = 25_000;
-/** Without new writes a replica has the rest within a moment, or the failover does not happen. */
+/**
+ * With writes paused, a replica catches up almost immediately. If it has not within this time, the failover is
+ * cancelled.
+ */
 const catchUpMs = 10_000;
-/** While writes are still held back, and will be for as long as a promotion takes. */
+/** The failover must start within this time, so that the write pause lasts until the promotion is complete. */
 const beginsWithinMs = 8_000;
 
 /**
- * Lets a sentinel move the master's role away from where it is; which replica gets it, the sentinel chooses by priority and offset. It waits for
- * none of them, and tells the old master to be a replica some ten seconds later: so writes are held back before, and the old master is told at
- * once. It ends the pause by itself, whatever becomes of this desktop.
+ * Runs a planned failover through a sentinel, which chooses the new master by priority and offset. Sentinel does not
+ * wait for the replica to catch up, and demotes the old master only about ten seconds later. This action therefore
+ * pauses writes first and demotes the old master immediately. The pause expires on the server even if Evenkeel exits.
  */
 export const failover: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/failover",
@@ -96,7 +101,7 @@ export const failover: RecoveryAction<SentinelSnapshot> = {
     const all = holds.goodReplica({ allowedBytes: 0 });
     const isBeside = asked.node === master.node;
     const step = failoverStep(asked);
-    // A pause that begins anew in the last moment of the one before adds to it.
+    // A pause that is renewed just before it expires adds to the total, so the two pauses share the limit.
     const firstHoldMs = isBeside ? catchUpMs : holdMs;
     const downAfter = planDownAfterChange(snapshot, asked, holdMs, isSafe);
     return {
@@ -119,13 +124,14 @@ export const failover: RecoveryAction<SentinelSnapshot> = {
             effect: pauseCall(master, 0),
             deadlineMs: catchUpMs,
             preconditions: [holds.mayResume(target)],
-            // Redis tells nobody whether it holds writes back.
+            // Redis does not report whether writes are paused, so there is nothing to verify.
             postconditions: [],
           },
         },
         {
           ...step,
-          // Where the sentinel is on the master's host the pause begins anew with the failover, however long the looks took.
+          // If the sentinel is on the master's host, renew the pause together with the failover command, so the time
+          // spent on checks does not shorten it.
           ...(isBeside && {
             effect: { kind: "calls", calls: [pauseCall(master, holdMs - firstHoldMs), failoverCall(asked)] },
           }),
@@ -136,12 +142,14 @@ export const failover: RecoveryAction<SentinelSnapshot> = {
         {
           title: sentence("redis-sentinel/step.demote", { member: target }),
           node: master.node,
-          // Any other server will do: all have the same data, and the sentinels point it at the right one.
+          // Any replica works as the source, because all have the same data and the sentinels then repoint the old
+          // master at the new one.
           effect: { kind: "calls", calls: [followCall(master, next), pauseCall(master, 0)] },
           changes: true,
           deadlineMs: takesMs,
           preconditions: [holds.anotherMaster(target)],
-          // The goal waits for the rest, so that a slow resync does not delay the restore.
+          // The goal waits for the replication link, so that a slow resync does not delay restoring
+          // `down-after-milliseconds`.
           postconditions: [holds.replaced(target)],
           undo: { kind: "none", reason: sentence("redis-sentinel/no-undo.promoted") },
         },
@@ -166,15 +174,19 @@ function followCall(master: DataServer, next: DataServer): RedisCall {
   };
 }
 
-/** Whom the sentinels would promote as far as can be told: they go by priority before they look at offsets of some seconds ago. */
+/**
+ * Predicts which replica the sentinels would promote. They compare priority first, and only then offsets, which are a
+ * few seconds old.
+ */
 function likeliest(snapshot: SentinelSnapshot): DataServer | null {
   const fit = snapshot.data.filter((one) => isEligible(snapshot, one));
   return [...fit].sort((one, other) => priorityOf(one) - priorityOf(other))[0] ?? null;
 }
 
 /**
- * Lets one sentinel promote a replica without the others' vote, when the master is proven gone and no vote comes about. Where some are not
- * seen they may promote another on their side of a cut: whoever goes on attests that they are switched off.
+ * Makes one sentinel promote a replica without a vote, if the master is confirmed down and there is no quorum.
+ * Unreachable sentinels could promote another replica on their side of a partition, so the operator must confirm that
+ * they are powered off.
  */
 export const failoverAfterLoss: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/failover-after-loss",
@@ -201,7 +213,8 @@ export const failoverAfterLoss: RecoveryAction<SentinelSnapshot> = {
     const asked = elsewhere(snapshot, lost?.node ?? "");
     if (lost === null || lost.member !== target || asked === null || snapshot.told === null) return nothingToDo;
     const moved = holds.movedOn({ member: target, configEpoch: snapshot.told.configEpoch });
-    // One that comes back takes writes as a master for some ten seconds, until a sentinel makes it a replica.
+    // Fence the old master, because after a restart it would accept writes for about ten seconds until a sentinel
+    // demotes it.
     const down = keepDown("redis-sentinel", lost);
     const silent = snapshot.data.filter((one) => one !== lost && infoOf(one) === null).map(({ member }) => member);
     return {
@@ -216,7 +229,7 @@ export const failoverAfterLoss: RecoveryAction<SentinelSnapshot> = {
             holds.noVotes(),
             holds.calm(),
           ],
-          // Right after a hung master was ended it may promote nobody yet.
+          // Immediately after a hung master is killed, the sentinel may not consider any replica promotable yet.
           awaited: [holds.promotable(asked.member)],
           postconditions: [moved],
         },
@@ -237,7 +250,10 @@ export const failoverAfterLoss: RecoveryAction<SentinelSnapshot> = {
   },
 };
 
-/** Its host's word, and no sentinel that hears it: the two are asked at different places. */
+/**
+ * Requires two independent confirmations that the master is down: its host reports that, and no sentinel is in contact
+ * with it.
+ */
 function proof(snapshot: SentinelSnapshot, lost: DataServer): readonly Sentence[] {
   if (!isGone(lost)) return [sentence("redis-sentinel/not-proven-stopped", { member: lost.member })];
   const heard = stillHeard(snapshot, lost.member);
@@ -258,7 +274,7 @@ function sentinelOn(snapshot: SentinelSnapshot, host: string): Sentinel | null {
   return latestSentinels(snapshot).find(({ node }) => node === host) ?? null;
 }
 
-/** Of the sentinels that know of the latest failover, one on another host than the master's where there is one. */
+/** Returns a sentinel with the latest configuration epoch, preferring one that is not on the given host. */
 function elsewhere(snapshot: SentinelSnapshot, host: string): Sentinel | null {
   const latest = latestSentinels(snapshot);
   return latest.find(({ node }) => node !== host) ?? latest[0] ?? null;

@@ -8,15 +8,19 @@ import { ghostsOf, memberAt } from "../health/sentinels";
 import { dataAt, soleMaster, watchingSentinels, type DataServer, type SentinelSnapshot } from "../snapshot";
 import { disagreement, holds, notCalm } from "./judges";
 
-/** What a sentinel is asked for that concerns no single member. */
+/** The target of the action, which applies to all stale entries and not to one member. */
 const allGhosts = "all that are dead";
-/** A sentinel that was reset sees nobody for some seconds and could not take part in a failover; the next one waits this long. */
+/**
+ * The delay between resets. For a few seconds after a reset, a sentinel knows no peers and cannot take part in a
+ * failover.
+ */
 const apartMs = 30_000;
 const rediscoveryMs = 90_000;
 
 /**
- * Lets every sentinel forget dead sentinels and replicas, which still count when a majority is asked for: one after the other. A former master
- * that came back after that would stay one beside the other, so dead servers are kept down first, and one that hangs is not forgotten: it may wake.
+ * Resets the sentinels one at a time to remove dead replicas and dead sentinels, which still count toward the majority.
+ * A forgotten former master that returned would remain a second master, so dead servers are fenced first. A hung server
+ * blocks the action, because it may resume.
  */
 export const forgetGhosts: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/forget-dead",
@@ -37,7 +41,8 @@ export const forgetGhosts: RecoveryAction<SentinelSnapshot> = {
       ...deadData(snapshot)
         .filter(({ standing }) => standing.kind === "hung")
         .map(({ member }) => sentence("redis-sentinel/not-proven-stopped", { member })),
-      // How long a sentinel that was reset has watched again is told by its replicas alone.
+      // The time since a sentinel was reset can be determined only from its replica entries, so at least one replica is
+      // required.
       copiesOf(snapshot, master) === 0 && watchingSentinels(snapshot).length > 1
         ? sentence("redis-sentinel/nobody-copies", { master: master.member })
         : null,
@@ -103,7 +108,7 @@ export const forgetGhosts: RecoveryAction<SentinelSnapshot> = {
   },
 };
 
-/** Data servers that the sentinels hold for dead, and that are gone as far as their hosts show. */
+/** Lists the data servers that the sentinels flag as down and that their hosts confirm are down. */
 function deadData(snapshot: SentinelSnapshot): readonly DataServer[] {
   const addresses = ghostsOf(snapshot).map(({ address }) => address);
   return snapshot.data.filter((one) => isGone(one) && addresses.some((address) => dataAt(snapshot, address) === one));
@@ -113,7 +118,10 @@ function copiesOf({ data }: SentinelSnapshot, master: DataServer): number {
   return data.filter((one) => one !== master && one.standing.kind === "serving").length;
 }
 
-/** Held for dead by a sentinel and serving here: the network between the two is what is broken. */
+/**
+ * Fails if a member that a sentinel flags as down is actually serving, which indicates a network problem between the
+ * two.
+ */
 function servingGhost(snapshot: SentinelSnapshot): Sentence | null {
   const names = new Set(ghostsOf(snapshot).map(({ address }) => memberAt(snapshot, address)));
   const serving = snapshot.members.filter(({ member, standing }) => standing.kind === "serving" && names.has(member));

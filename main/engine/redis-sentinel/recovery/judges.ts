@@ -27,7 +27,7 @@ interface OfAllowed {
   readonly allowedBytes: number;
 }
 
-/** What the recoveries of Sentinel ask of its servers. */
+/** The conditions that Sentinel recovery actions check. */
 export const {
   holds,
   checks,
@@ -107,7 +107,10 @@ interface OfCounts {
   readonly replicas: number;
 }
 
-/** One master that all others copy, and every sentinel hears them as they run now. */
+/**
+ * Passes if there is one master, all other data servers replicate from it, and every sentinel is connected to the
+ * current process of each replica.
+ */
 function notAllWell(now: SentinelSnapshot): Sentence | null {
   const master = soleMaster(now);
   if (master === null) return sentence("redis-sentinel/no-sole-master");
@@ -138,7 +141,10 @@ export function notSoleMaster(now: SentinelSnapshot, member: string): Sentence |
     : sentence("redis-sentinel/masters-are", { members: namesOf(mastersOf(now)) });
 }
 
-/** A sentinel promotes by priority before it looks at the offset: none of those it prefers is further behind than allowed. */
+/**
+ * Passes if every replica with the best priority is within the allowed lag. Sentinel compares priority before offset,
+ * so it may promote any of them.
+ */
 export function noGoodReplica(now: SentinelSnapshot, allowedBytes: number): Sentence | null {
   const eligible = now.data.filter((one) => isEligible(now, one));
   if (eligible.length === 0) return sentence("redis-sentinel/no-good-replica");
@@ -149,7 +155,10 @@ export function noGoodReplica(now: SentinelSnapshot, allowedBytes: number): Sent
   return behind.length === 0 ? null : sentence("redis-sentinel/preferred-behind", { members: namesOf(behind) });
 }
 
-/** Sentinel could promote a replica whose link is silently cut, so every replica that it may choose must have acknowledged recently. */
+/**
+ * Sentinel could promote a replica whose link has failed unnoticed, so every replica that it may choose must have
+ * acknowledged data recently.
+ */
 export function checkAcknowledged(now: SentinelSnapshot): Sentence | null {
   const master = soleMaster(now);
   const silent = (master === null ? [] : listSilentReplicas(master)).find((replica) => {
@@ -174,7 +183,10 @@ export function priorityOf(one: DataServer): number {
   return replication?.role === "replica" ? replication.priority : Infinity;
 }
 
-/** Every sentinel that watches gives this member's address to clients, and knows of the same failover: one behind would be outvoted. */
+/**
+ * Passes if every active sentinel advertises this member as master and has the latest configuration epoch. A sentinel
+ * with an older epoch would be overruled.
+ */
 export function disagreement(now: SentinelSnapshot, member: string): Sentence | null {
   const watching = watchingSentinels(now);
   if (watching.length === 0) return sentence("redis-sentinel/nobody-watches");
@@ -185,7 +197,10 @@ export function disagreement(now: SentinelSnapshot, member: string): Sentence | 
   return behind === undefined ? null : sentence("redis-sentinel/knows-earlier", { member: behind.member });
 }
 
-/** A server that a sentinel hears and that is not seen here may be the one it promotes, and nobody here could tell. */
+/**
+ * Fails if a sentinel is connected to a replica that Evenkeel cannot read. The sentinel might promote it, and Evenkeel
+ * could not verify the result.
+ */
 export function unseenCandidate(now: SentinelSnapshot): Sentence | null {
   const heard = watchingSentinels(now).flatMap(({ replicas }) =>
     replicas.kind === "value" ? replicas.value.filter(({ flags, priority }) => isHeard(flags) && priority !== 0) : [],
@@ -203,7 +218,10 @@ function isHeard(flags: readonly string[]): boolean {
   return !["s_down", "o_down", "disconnected"].some((flag) => flags.includes(flag));
 }
 
-/** A sentinel hears the master it tells, so that this desktop asks at a wrong place or it is back. */
+/**
+ * Fails if a sentinel is still connected to this master, which means that Evenkeel is polling the wrong address or the
+ * master has returned.
+ */
 export function stillHeard(now: SentinelSnapshot, member: string): Sentence | null {
   const one = watchingSentinels(now).find(
     ({ master }) =>
@@ -212,13 +230,16 @@ export function stillHeard(now: SentinelSnapshot, member: string): Sentence | nu
   return one === undefined ? null : sentence("redis-sentinel/hears-it", { member: one.member, master: member });
 }
 
-/** Sentinels that have the votes fail over by themselves; one that did so without them would make a second master. */
+/**
+ * Fails if any sentinel has enough votes to fail over automatically. A forced failover in parallel would create a
+ * second master.
+ */
 export function votesAreThere(now: SentinelSnapshot): Sentence | null {
   const one = watchingSentinels(now).find(hasVotes);
   return one === undefined ? null : sentence("redis-sentinel/votes-are-there", { member: one.member });
 }
 
-/** No sentinel is in tilt, acts, or holds the master for down: who acts already must not be doubled. */
+/** Passes if no sentinel is in TILT mode or already running a failover. */
 export function notCalm(now: SentinelSnapshot): Sentence | null {
   for (const one of watchingSentinels(now)) {
     if (infoOf(one)?.sentinel?.isTilted === true) return sentence("redis-sentinel/tilted", { member: one.member });
@@ -228,7 +249,10 @@ export function notCalm(now: SentinelSnapshot): Sentence | null {
   return null;
 }
 
-/** All that watch name one other master, by a later failover; it alone says that it is one, and every replica that answers copies it. */
+/**
+ * Passes if all active sentinels advertise the same new master with a higher epoch, that server is the only master, and
+ * every responding replica follows it.
+ */
 function notMovedOn(now: SentinelSnapshot, member: string, before: number): Sentence | null {
   const watching = watchingSentinels(now);
   const first = watching[0];

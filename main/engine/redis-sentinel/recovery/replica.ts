@@ -16,7 +16,7 @@ import { disagreement, holds, notCalm } from "./judges";
 
 const copyMs = 300_000;
 
-/** Points a replica that copies something else at the master the sentinels tell. */
+/** Reconfigures a replica that follows the wrong server to replicate from the master that the sentinels advertise. */
 export const repointReplica: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/repoint-replica",
   risk: "R2",
@@ -52,7 +52,7 @@ export const repointReplica: RecoveryAction<SentinelSnapshot> = {
   },
 };
 
-/** `address`: the master's, as the sentinels tell it. */
+/** `address` is the master's address as the sentinels advertise it. */
 export function pointAt(
   { member, node, site }: DataServer,
   master: DataServer,
@@ -67,7 +67,7 @@ export function pointAt(
     deadlineMs: copyMs,
     preconditions,
     postconditions: [holds.copies({ member, master: master.member })],
-    // What it copied before was no member's master; nobody wants that back.
+    // There is no rollback, because the previous source was not this deployment's master.
     undo: { kind: "none", reason: sentence("redis-sentinel/no-undo.repointed", { member }) },
   };
 }

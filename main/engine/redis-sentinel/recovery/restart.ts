@@ -21,7 +21,7 @@ import { pointAt } from "./replica";
 export const memberSteps = processSteps("redis-sentinel", { ...holds, runs: holds.serving }, serverTimes);
 type Member = SentinelSnapshot["members"][number];
 
-/** Stops a replica or a sentinel and starts it again, or ends one that hangs. A master must hand its role over first. */
+/** Restarts a replica, a sentinel or a hung member. A master must fail over first. */
 export const restartMember: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/restart-member",
   risk: "R2",
@@ -36,7 +36,8 @@ export const restartMember: RecoveryAction<SentinelSnapshot> = {
     const one = memberIn(snapshot, target);
     if (one === null) return nothingToDo;
     const before = layout("redis-sentinel", [one]);
-    // It may have been promoted since, as while others had their turn.
+    // Check that another server is the master, because this one may have been promoted since planning, for example
+    // during a rolling restart.
     const stillReplica = one.kind === "data" ? [holds.anotherMaster(target)] : [];
     const back = backInPlace(snapshot, one);
     const replaced = replacedBy(snapshot, one);
@@ -49,7 +50,7 @@ export const restartMember: RecoveryAction<SentinelSnapshot> = {
   },
 };
 
-/** Starts a data server or sentinel that its host says does not run. */
+/** Starts a data server or sentinel that its host reports as stopped. */
 export const startMember: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/start-member",
   risk: "R2",
@@ -89,15 +90,15 @@ export const startMember: RecoveryAction<SentinelSnapshot> = {
 };
 
 /**
- * A data server that was gone may come back as a master, beside the one that took its place: the sentinels make it a replica some ten seconds
- * later, and until then it takes writes that are thrown away. So it is told at once.
+ * A data server that was down may start as a second master. The sentinels demote it only after about ten seconds, and
+ * writes accepted in that time are lost, so the plan repoints it immediately.
  */
 function replacedBy(snapshot: SentinelSnapshot, one: Member): Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
   if (one.kind === "sentinel" || !isGone(one)) return { steps: [], warnings: [], goal: [] };
   const warnings = [sentence("redis-sentinel/warning.writes-dropped", { member: one.member })];
   const master = soleMaster(snapshot);
   const { told } = snapshot;
-  // A replica comes back as what it was, also one that copies another replica.
+  // A replica, including a chained one, restarts with its previous source and needs no repointing.
   const wasReplica = one.before?.info.replication?.role === "replica";
   if (wasReplica || master === null || told === null || dataAt(snapshot, told.address) !== master)
     return { steps: [], warnings, goal: [] };
@@ -105,12 +106,12 @@ function replacedBy(snapshot: SentinelSnapshot, one: Member): Pick<PlannedSteps,
   return { steps: [step], warnings, goal: step.postconditions };
 }
 
-/** No sentinel and no data server tells who copies whom. */
+/** Returns true if no sentinel or data server reports the replication topology. */
 function isUntoldWhoCopies(snapshot: SentinelSnapshot): boolean {
   return snapshot.told === null && snapshot.data.every((one) => replicationOf(one) === null);
 }
 
-/** Who copies a master that may start without its data, and loses its own by that. */
+/** Lists the servers that would lose their data if this server is their master and starts empty. */
 function emptiedBy(snapshot: SentinelSnapshot, one: DataServer): readonly DataServer[] {
   const isMaster =
     isUntoldWhoCopies(snapshot) ||
@@ -119,7 +120,10 @@ function emptiedBy(snapshot: SentinelSnapshot, one: DataServer): readonly DataSe
   return isMaster && mayStartEmpty(one) ? snapshot.data.filter((other) => other !== one && !isGone(other)) : [];
 }
 
-/** A sentinel watches again; a replica copies whom it copied. */
+/**
+ * Returns the conditions for a recovered member: a sentinel monitors the master again, and a replica follows its
+ * previous source.
+ */
 function backInPlace(snapshot: SentinelSnapshot, one: Member): readonly Condition[] {
   if (one.kind === "sentinel") return [holds.watches(one.member)];
   const source = sourceOf(one);

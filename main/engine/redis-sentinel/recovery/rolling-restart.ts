@@ -8,7 +8,7 @@ import { failover } from "./failover";
 import { checks, holds } from "./judges";
 import { memberSteps, restartMember } from "./restart";
 
-/** Restarts the sentinels, the replicas, and the master once a replica has taken over. */
+/** Restarts the sentinels, then the replicas, then the master after it has failed over. */
 export const rollingRestart = oneAfterTheOther<SentinelSnapshot>({
   action: "redis-sentinel/rolling-restart",
   between: { holds: holds.allCopy, check: checks.allCopy },
@@ -33,13 +33,13 @@ export const rollingRestart = oneAfterTheOther<SentinelSnapshot>({
   },
 });
 
-/** Else it would start as the master that its file says it is. */
+/** Saves the replica role with CONFIG REWRITE. Otherwise the old master would restart as a master. */
 function keepRole({ member, node, site }: DataServer): Step {
   return {
     title: sentence("redis-sentinel/step.keepRole", { member }),
     node,
     effect: { kind: "redis", login: loginOf(site), command: ["CONFIG", "REWRITE"] },
-    // No reading shows the file: its answer tells.
+    // No probe reads the file, so only the command's reply confirms success.
     changes: false,
     deadlineMs: 10_000,
     preconditions: [holds.demoted(member)],

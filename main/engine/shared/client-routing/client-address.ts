@@ -1,4 +1,4 @@
-// Compares the server that answers at the client address with the leader.
+// The result of comparing the server at the client address with the leader.
 import type { EvidenceId } from "../../../../contract/model/figure";
 import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import { isSilence } from "../../../probe/probe";
@@ -9,16 +9,19 @@ import { findLeader, qualify, type Routed, type RoutedEngine, type RoutedMember 
 type Outcome =
   | { readonly kind: "leader" | "read-only" | "stranger" }
   | { readonly kind: "replica"; readonly server: string }
-  /** `unchecked`: the attempt says nothing about the route, as when the login was refused. */
+  /** `unchecked` means that the attempt proves nothing about the route, for example because the login was rejected. */
   | { readonly kind: "unreachable" | "unchecked"; readonly reason: Sentence };
 
 /** One host's connection to the client address. */
 type Attempt = Outcome & { readonly address: string; readonly node: string; readonly evidence: EvidenceId };
 
-/** Failures that an application would meet as well. */
+/** Connection failures that would also affect an application. */
 const deadRouteCodes = ["ssh/dial-refused", "wire/connection-lost", "wire/garbled", "wire/shutting-down"];
 
-/** Empty without a sole leader: no route can be right then, and the engine's own findings say why. */
+/**
+ * Returns an empty list unless there is exactly one leader. No route can be correct in that case, and the engine's own
+ * findings report it.
+ */
 function listAttempts(members: readonly RoutedMember[]): readonly Attempt[] {
   const leader = findLeader(members);
   if (leader === null) return [];
@@ -28,7 +31,7 @@ function listAttempts(members: readonly RoutedMember[]): readonly Attempt[] {
     const attempt = { address, node, evidence: answer.evidence.id };
     if (answer.kind !== "value") {
       const { reason } = answer;
-      // A timeout accuses the route only if the host answered another probe of the same poll.
+      // A timeout counts against the route only if the host responded to another probe in the same poll.
       const isDead = deadRouteCodes.includes(reason.code) || (isSilence(reason) && hostAddresses?.kind === "value");
       return [{ ...attempt, kind: isDead ? "unreachable" : "unchecked", reason }];
     }
@@ -105,7 +108,7 @@ export function createClientAddressRules<S>(engine: RoutedEngine): readonly Heal
 
 /** Returns null if clients reach a writable leader, otherwise what they reach instead. */
 export function checkClientsReachLeader(engine: RoutedEngine, members: readonly RoutedMember[]): Sentence | null {
-  // An operator who has removed the client address no longer asks for this check.
+  // Skip the check if the operator has removed the client address.
   if (members.every(({ clientAddress }) => clientAddress === null)) return null;
   for (const [name, find] of faults) {
     const [seen] = find(members);

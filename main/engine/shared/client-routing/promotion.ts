@@ -1,4 +1,3 @@
-// Adds the operator's commands, the client address goal and the related warnings to a plan that changes the leader.
 import { sentence, type Sentence } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps, Step } from "../../engine";
 import { findWhyUnchecked } from "./client-address";
@@ -24,7 +23,8 @@ export function addClientRouting(
   const commands = candidate === undefined ? null : planCommands(engine, members, candidate, change.kind, first);
   const address = members.find(({ clientAddress }) => clientAddress !== null)?.clientAddress?.text;
   const movesClients = commands !== null && commands.after.length > 0;
-  // While a leader is known the check can be tried beforehand; a plan whose goal cannot be checked would end in doubt.
+  // While a leader exists, the client address can be checked in advance. A plan whose goal cannot be checked would end
+  // in doubt.
   const unchecked = findWhyUnchecked(members);
   return {
     ...plan,
@@ -85,7 +85,7 @@ function planCommands(
       title,
       node: on.node,
       effect: { kind: "run", command: { argv: ["env", ...variables, "/bin/sh", "-ec", script], runAs: "root" } },
-      // No reading shows what the command does, so its exit code decides.
+      // The command's effect cannot be observed, so its exit code determines success.
       changes: false,
       deadlineMs: commandDeadlineMs,
       preconditions,

@@ -5,7 +5,7 @@ import type { RoutingSettings } from "./settings";
 /** Engines in which one server takes all writes. The clients of the other engines find their servers through the protocol. */
 export type RoutedEngine = "postgresql" | "patroni" | "redis-replication" | "redis-sentinel";
 
-/** What a server says about itself, whichever way the connection came. */
+/** The identity that a server reports, which is the same over any route. */
 export interface ServerIdentity {
   /** Differs between servers, and between two starts of one server. */
   readonly instanceId: string;
@@ -19,13 +19,13 @@ export interface RoutedMember {
   readonly settings: RoutingSettings;
   /** The address at which the other members reach this one. */
   readonly serverHost: string;
-  /** Null if the server did not answer directly. */
+  /** Null if the server did not respond on its direct address. */
   readonly server: { readonly instanceId: string; readonly isLeader: boolean } | null;
   /** Null if the member has no client address. */
   readonly clientAddress: { readonly text: string; readonly answer: Reading<ServerIdentity> } | null;
-  /** The IP addresses of its host; null if the member has no client address. */
+  /** The IP addresses of the member's host; null if the member has no client address. */
   readonly hostAddresses: Reading<readonly string[]> | null;
-  /** Programs on its host that route clients, such as keepalived. Read only for recoveries. */
+  /** Programs on the member's host that route clients, such as keepalived. They are listed only for recoveries. */
   readonly routers: Reading<readonly string[]>;
 }
 

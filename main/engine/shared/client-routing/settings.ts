@@ -29,6 +29,6 @@ export const fenceSettings = {
   fenceCommand: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
-/** Every routed engine has a client address; its adapter says which of the other settings it has. */
+/** Every routed engine has a client address; its adapter declares which of the other settings it supports. */
 export type RoutingSettings = Site<typeof clientAddressSettings>["settings"] &
   Partial<Site<typeof clientDatabaseSettings & typeof promotionCommandSettings & typeof fenceSettings>["settings"]>;

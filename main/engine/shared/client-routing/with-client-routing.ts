@@ -19,7 +19,10 @@ export interface RoutingAdapter<F extends SettingFields, P extends Probes> {
   /** Returns the address of the member's data server, or null if the member has none. */
   locateServer(site: Site<F>): { readonly host: string; readonly port: number } | null;
   identifyServer(readings: Readings<P>): RoutedMember["server"];
-  /** Must open a new connection each time: an open one stays with the old server after the address has moved. */
+  /**
+   * Creates the client address probe. It must open a new connection each time, because an existing one stays with the
+   * old server after the address moves.
+   */
   createProbe(
     settings: Site<F>["settings"] & RoutingSettings,
     target: { readonly host: string; readonly port: number },
@@ -48,7 +51,10 @@ interface RoutingProbes {
   readonly clientAddressHolder?: Probe<readonly string[]>;
 }
 
-/** Returns the engine with a check of its client address in every poll, and with the operator's commands in its promotions. */
+/**
+ * Extends an engine so that it checks the client address in every poll and runs the operator's commands during
+ * promotions.
+ */
 export function withClientRouting<F extends SettingFields, P extends Probes, S extends object>(
   adapter: RoutingAdapter<F, P>,
   engine: Engine<F, P, S>,
@@ -88,7 +94,7 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
   };
 }
 
-/** `withClientRouting` adds these fields to the engine's own, so every site has them. */
+/** The cast is safe because `withClientRouting` adds these fields to every member's settings. */
 function readSettings<F extends SettingFields>(site: Site<F>): Site<F>["settings"] & RoutingSettings {
   return site.settings as Site<F>["settings"] & RoutingSettings;
 }

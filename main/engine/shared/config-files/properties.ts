@@ -23,8 +23,8 @@ function finish(  key) {
 END { if (open) finish() }`;
 
 /**
- * A shell command that filters Java properties, from stdin or from the file named after it, so that only the given keys leave the host.
- * `*` in a key matches any text. Each output line starts with `label` and a space.
+ * Builds a shell command that filters Java properties, from stdin or from a file argument, so that only the given keys
+ * leave the host. `*` in a key matches any text. Each output line starts with `label` and a space.
  */
 export function buildPropertiesFilter(label: string, keys: readonly string[]): string {
   const wanted = `^(${keys.map((key) => key.replaceAll(".", "[.]").replaceAll("*", ".*")).join("|")})$`;
@@ -37,7 +37,7 @@ export function parseFilteredProperties(label: string, output: string): Readonly
   return new Map(entries.map(([key = "", value = ""]) => [key, value.trim()]));
 }
 
-/** The lines of a script's output that start with `label`, without it. */
+/** Returns the output lines that start with `label`, with the label removed. */
 export function selectLabelled(label: string, output: string): string {
   const lines = output.split("\n").filter((line) => line.startsWith(`${label} `));
   return lines.map((line) => `${line.slice(label.length + 1)}\n`).join("");

@@ -1,6 +1,6 @@
 import { quote } from "../../../ssh/quote";
 
-/** Replaces every value that must not leave the host. */
+/** The placeholder for values that must not leave the host. */
 export const withheld = "withheld";
 
 /**
@@ -81,13 +81,16 @@ END {
 }`;
 
 export interface YamlKeys {
-  /** Keys whose scalar or list of scalars may leave the host, at whatever depth they occur. Credentials in a URL are removed. */
+  /** The keys whose scalar or list values may leave the host, at any depth. Credentials in a URL are removed. */
   readonly values: readonly string[];
-  /** Keys that lead to them, and keys of which only the presence matters. */
+  /** The parent keys of `values`, and keys for which only their presence matters. */
   readonly sections: readonly string[];
 }
 
-/** A shell command that filters one YAML file, from stdin or from the file named after it. Each output line starts with `label` and a space. */
+/**
+ * Builds a shell command that filters one YAML file, from stdin or from a file argument. Each output line starts with
+ * `label` and a space.
+ */
 export function buildYamlFilter(label: string, { values, sections }: YamlKeys): string {
   const variables = [
     `label=${label} `,

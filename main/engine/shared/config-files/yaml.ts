@@ -7,7 +7,10 @@ export interface YamlSettings {
   has(...path: readonly string[]): boolean;
   /** Null if the key is absent or empty. */
   text(...path: readonly string[]): string | null;
-  /** All scalars at the path. Lists along the path are searched too, and a single scalar is a list of one. */
+  /**
+   * Returns all scalars at the path, also searching inside lists along the path. A single scalar is returned as a
+   * one-item list.
+   */
   list(...path: readonly string[]): readonly string[];
 }
 

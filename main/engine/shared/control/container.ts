@@ -2,7 +2,7 @@ import type { Command } from "../../../ssh/access";
 import { isLoopback } from "../loopback";
 import { findDirectControl, type Container, type ServiceControl } from "../service-control";
 
-/** Returns the container in which the member runs, whatever stops and starts it. */
+/** Returns the container in which the member runs, regardless of how it is stopped and started. */
 export function findContainer(control: ServiceControl | null): Container | null {
   const direct = findDirectControl(control);
   return direct?.kind === "container" ? direct.container : null;
@@ -10,7 +10,10 @@ export function findContainer(control: ServiceControl | null): Container | null 
 
 type Runtime = Pick<Container, "runtime" | "runAs" | "ownerUid">;
 
-/** The words that call the runtime. A rootless runtime finds its state through XDG_RUNTIME_DIR, which sudo does not set. */
+/**
+ * Returns the arguments that invoke the runtime. A rootless runtime finds its state through XDG_RUNTIME_DIR, which sudo
+ * does not set.
+ */
 export function runtimeWords({ runtime, ownerUid }: Runtime): Command["argv"] {
   if (ownerUid === undefined) return [runtime];
   const directory = `/run/user/${ownerUid}`;
@@ -36,7 +39,7 @@ export function hostPath(control: ServiceControl | null, path: string): string |
   return `${mount.source}${path.slice(mount.destination.replace(/\/$/, "").length)}`;
 }
 
-/** Maps an address on which the server listens to the address that its host dials. */
+/** Maps the server's listen address to the address at which its host can connect to it. */
 export function dialAddress(
   control: ServiceControl | null,
   host: string,
@@ -56,7 +59,7 @@ export function dialAddress(
 
 const noRuntimeScript = 'echo "$1 must run in a container that Docker and Podman do not list." >&2; exit 1';
 
-/** True for the command that `toolCommand` gives if it has no runtime to run the tool with. */
+/** Returns true for the placeholder command that `toolCommand` builds if the container runtime is unknown. */
 export function lacksRuntime({ argv }: Command): boolean {
   return argv.includes(noRuntimeScript);
 }

@@ -4,7 +4,7 @@ import { quote } from "../../../ssh/quote";
 import { sudoersFor } from "../../../ssh/shell/sudo";
 import type { HostProcess } from "../../engine";
 
-/** Whether sudo lets the login run a command. `asks`: sudo answers only after a password. */
+/** Whether sudo lets the login user run a command. `asks` means that sudo requires a password first. */
 export type Permission = "yes" | "asks" | "no";
 
 /** `sudo -v` refuses an account without any rule before it asks for a password, which `sudo -l` does not. */
@@ -21,7 +21,7 @@ async function readLogin(access: NodeAccess): Promise<{ readonly account: string
   return state.state === "ready" ? state : { account: "", isRoot: false };
 }
 
-/** Asks sudo, without running them, whether the login may run these commands. Throws SshError. */
+/** Checks with sudo whether the login user may run these commands, without running them. Throws SshError. */
 export async function checkPermissions(
   access: NodeAccess,
   commands: readonly Command[],
@@ -35,18 +35,21 @@ export async function checkPermissions(
   // The script is passed on stdin because an argument holds 128 KiB at most.
   const stdin = [mayFunction, ...lines.map((line) => `${line} </dev/null`), ""].join("\n");
   const answers = (await access.run({ argv: ["/bin/sh", "-s"], stdin }, permissionLimits)).stdout.split("\n");
-  // Without an answer the command itself will show whether it is allowed.
+  // If the check gave no result, running the command will show whether it is allowed.
   return commands.map((_, at) => (["yes", "no"] as const).find((known) => known === answers[at]) ?? "asks");
 }
 
-/** Lists the commands that the login may not run. Asks for the sudo password if sudo does not answer without it. Throws SshError. */
+/**
+ * Lists the commands that the login user may not run. Prompts for the sudo password if sudo requires it. Throws
+ * SshError.
+ */
 export async function findForbidden(access: NodeAccess, commands: readonly Command[]): Promise<readonly Command[]> {
   const permissions = await checkPermissions(access, commands);
   const forbidden: Command[] = [];
   let hasPassword = true;
   for (const [at, command] of commands.entries()) {
     if (permissions[at] === "yes") continue;
-    // After a missing or wrong password no more is asked: each further attempt could lock the account.
+    // Stop trying after a missing or wrong password, because each further attempt could lock the account.
     const output: Output | null =
       permissions[at] === "asks" && hasPassword
         ? await access.run({ ...command, checksPermissionOnly: true }, permissionLimits)
@@ -57,7 +60,7 @@ export async function findForbidden(access: NodeAccess, commands: readonly Comma
   return forbidden;
 }
 
-/** Explains that the login may not run these commands, with the sudoers lines that would allow them. */
+/** Explains that the login user may not run these commands, with the sudoers lines that would allow them. */
 export function describeMissingRights(access: NodeAccess, commands: readonly Command[]): Sentence {
   const state = access.state();
   const account = state.state === "ready" ? state.account : "";
@@ -89,8 +92,9 @@ export async function runIfAllowed(
 }
 
 /**
- * Runs a read-only command as `account` if the login may, and otherwise as the login. In that case `problem` has the sudoers line;
- * report it only if the command then failed to read what it needed. Throws SshError.
+ * Runs a read-only command as `account` if sudo allows it, and otherwise as the login user. In the latter case,
+ * `problem` contains the missing sudoers line; report it only if the command could not read what it needed. Throws
+ * SshError.
  */
 export async function runElevated(
   access: NodeAccess,
@@ -111,7 +115,10 @@ export function processPath({ root = "", workingDirectory, pid }: HostProcess, p
   return workingDirectory === "" ? `/proc/${pid}/cwd/${path}` : `${root}${workingDirectory.replace(/\/$/, "")}/${path}`;
 }
 
-/** Reads a whole file of a running process, through sudo if the login cannot. Do not use it for files with secrets. Throws SshError. */
+/**
+ * Reads a whole file of a running process, through sudo if necessary. Do not use this for files that contain secrets.
+ * Throws SshError.
+ */
 export async function readProcessFile(
   access: NodeAccess,
   process: HostProcess,

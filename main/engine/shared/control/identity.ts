@@ -3,8 +3,8 @@ import { findDirectControl, type ServiceControl } from "../service-control";
 import { isGeneralUnit } from "./systemd";
 
 /**
- * Builds a shell condition, of builtins only, that is true if the process with the /proc directory `directory` (such as `$p`) is in
- * the member's unit or container. Returns null if the control does not identify processes that way.
+ * Builds a shell test, using only builtins, that succeeds if the process at the /proc path `directory` (such as `$p`)
+ * is in the member's unit or container. Returns null if the control method does not identify processes that way.
  */
 export function ownsProcessScript(control: ServiceControl | null, directory: string): string | null {
   const direct = findDirectControl(control);

@@ -2,7 +2,10 @@ import type { Command } from "../../../ssh/access";
 import type { Container } from "../service-control";
 import { runtimeCommand } from "./container";
 
-/** What the runtime reports of a container. The query selects fields so that the environment and the arguments stay on the host. */
+/**
+ * The result of inspecting a container. The query selects specific fields so that the environment and the arguments
+ * stay on the host.
+ */
 export interface Inspection extends Pick<
   Container,
   | "id"
@@ -56,7 +59,7 @@ const asFields = (value: unknown): Fields => (typeof value === "object" && value
 const asList = (value: unknown): readonly Fields[] => Object.values(asFields(value)).map(asFields);
 const asText = (value: unknown): string => (typeof value === "string" ? value : "");
 
-/** Returns null if the text is not the answer to `inspectCommand`. */
+/** Returns null if the text is not valid output of `inspectCommand`. */
 export function parseInspection(text: string): Inspection | null {
   let values: unknown;
   try {

@@ -3,14 +3,17 @@ import { quote } from "../../../ssh/quote";
 import type { ServiceControl } from "../service-control";
 import { listCommandFragments } from "./identity";
 
-/** A control that Evenkeel starts itself, without a service manager. */
+/** The control method of a process that Evenkeel starts directly, without a service manager. */
 export type Launched = Extract<ServiceControl, { kind: "plain" | "script" }>;
 
 export function startArguments(control: Launched): Command["argv"] {
   return control.kind === "plain" ? control.argv : control.start;
 }
 
-/** A process that stays in the foreground is watched this long, which covers a bad option or a missing file. */
+/**
+ * A foreground process is watched for this many tenths of a second, long enough to catch a bad option or a missing
+ * file.
+ */
 const watchTenths = "15";
 
 /**
@@ -24,7 +27,10 @@ at=$at/$1`;
 const printOutput = `head -c 4096 "$at.out" 2>/dev/null; from=$(cat "$at.from" 2>/dev/null)
 if [ -r "$log" ]; then [ "$(wc -c <"$log")" -gt "\${from:-0}" ] || from=0; tail -c "+$((from + 1))" "$log" | head -c 4096; fi`;
 
-/** Runs in its own session. Output beyond the first 16 KiB is discarded unless the server had an output file. */
+/**
+ * This script runs in its own session. Output beyond the first 16 KiB is discarded unless the server had an output
+ * file.
+ */
 const detachedScript = `at=$1 log=$2 given=$3; shift 3
 run() { (PATH=$given; exec "$@") </dev/null 2>&1; echo $? >"$at.rc"; }
 if [ "$log" ]; then run "$@" >>"$log"; else run "$@" | { dd bs=1 count=16384 of="$at.out" 2>/dev/null; cat >/dev/null; }; fi`;
@@ -38,7 +44,10 @@ while [ ! -s "$at.rc" ] && [ "$tenths" != 0 ]; do sleep 0.1; tenths=\${tenths:+$
 code=$(cat "$at.rc" 2>/dev/null); [ "\${code:-0}" != 0 ] || exit 0
 sleep 0.2; ${printOutput}; exit "$code"`;
 
-/** Names the member's state files. FNV-1a is enough to tell the servers of one account apart. */
+/**
+ * Returns the base name of the member's state files. An FNV-1a hash is enough to distinguish the servers of one
+ * account.
+ */
 function nameState(control: Launched): string {
   let hash = 0x811c9dc5;
   for (const character of [control.workingDirectory, ...startArguments(control)].join("\0"))
@@ -51,11 +60,14 @@ function runScript(control: Launched, account: string, script: string, ...words:
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   const shell = ["/bin/sh", "-c", script, "sh", nameState(control), ...words] as const;
   if (variables.length === 0) return { argv: shell, runAs: account };
-  // An environment without PATH is incomplete, because the server overwrote it with its title.
+  // An environment without PATH is incomplete, because the server overwrote it with its process title.
   return { argv: ["env", ...("PATH" in environment ? ["-i"] : []), ...variables, ...shell], runAs: account };
 }
 
-/** Starts the process detached from the login. If the start fails at once, the command prints the first output and fails too. */
+/**
+ * Builds the command that starts the process detached from the SSH session. If the process fails immediately, the
+ * command prints its first output and fails too.
+ */
 export function launchCommand(control: Launched, account: string): Command {
   const { workingDirectory, outputFile = "", umask = "022", maxOpenFiles } = control;
   const tenths = control.kind === "plain" || control.foreground ? watchTenths : "";

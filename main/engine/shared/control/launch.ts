@@ -20,7 +20,7 @@ interface LaunchOptions {
 
 export interface ScriptOptions extends LaunchOptions {
   readonly start: Command["argv"];
-  /** Without it the process is stopped by SIGTERM. */
+  /** The stop command. If it is absent, the process is stopped with SIGTERM. */
   readonly stop?: Command["argv"];
   /** The script does not return while the server runs. */
   readonly foreground?: true;
@@ -41,7 +41,10 @@ export function scriptControl(process: HostProcess, options: ScriptOptions): Ser
   };
 }
 
-/** Replaces the arguments of a process that has no service manager, for servers that overwrite theirs with a title. */
+/**
+ * Replaces the recorded arguments of a process that has no service manager, for servers that overwrite their arguments
+ * with a process title.
+ */
 export function plainControl(
   process: HostProcess,
   options: LaunchOptions & { readonly argv: Command["argv"] },

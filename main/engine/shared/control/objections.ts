@@ -3,7 +3,10 @@ import type { ServiceControl } from "../service-control";
 import { startArguments } from "./launch-commands";
 import { findUnitManager, isGeneralUnit } from "./systemd";
 
-/** Lists what rules out a stop or a start by the control alone, without asking the host. */
+/**
+ * Lists the reasons why a server cannot be stopped or started that follow from its control method alone, without
+ * querying the host.
+ */
 export function findControlObjections(control: ServiceControl, node: string): readonly Sentence[] {
   switch (control.kind) {
     case "managed":

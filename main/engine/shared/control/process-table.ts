@@ -1,8 +1,8 @@
-/** One process of a host, with only what every account may see of it. */
+/** One process on a host, with only the fields that any account can read. */
 export interface ProcessRow {
   readonly pid: number;
   readonly parentPid: number;
-  /** Forked by a server for its own work, such as a PostgreSQL backend or a Redis save. */
+  /** True if a server forked this process for its own work, such as a PostgreSQL backend or a Redis save. */
   readonly isWorker: boolean;
   readonly cgroup: string;
   readonly name: string;

@@ -17,7 +17,7 @@ const limits: Limits = { deadlineMs: 15_000, maxBytes: 8 << 10 };
 export async function readStartFailure(access: NodeAccess, effect: Effect, elapsedMs: number): Promise<string | null> {
   if (effect.kind !== "run" || effect.controls?.act !== "start") return null;
   const control = controlOf(effect.controls.control);
-  // Relative, because the host's clock may differ from this computer's.
+  // Use a relative time, because the host's clock may differ from this computer's.
   const seconds = Math.ceil(elapsedMs / 1_000) + 1;
   switch (control?.kind) {
     case "systemd":

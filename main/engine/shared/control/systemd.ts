@@ -24,14 +24,17 @@ export function unitScript(unit: Unit, script: string, ...words: readonly string
   return { argv, runAs: user?.account ?? "root" };
 }
 
-/** Units that exist to run other people's programs. Such a unit is never a server's own, even if only the server is left in it. */
+/**
+ * Returns true for units that run arbitrary programs, such as cron or sshd. Such a unit never counts as a server's own,
+ * even if the server is its only process.
+ */
 export function isGeneralUnit(unit: string): boolean {
   const names =
     /^(rc[-.]local|(boot|after)[-.]local|user@\d+|sshd?(@.*)?|dropbear|crond?|cronie|anacron|atd|(\w+-)?getty@.*|cloud-(init|config|final).*|google-startup-scripts|waagent|walinuxagent|amazon-ssm-agent|salt-minion|puppet|containerd|docker|podman(-restart)?|supervisord?|runit|monit|run-[ur][0-9a-f]+)\.service$/;
   return names.test(unit) || findUnitManager(unit) !== null;
 }
 
-/** Names the cluster manager that this unit belongs to. */
+/** Returns the cluster manager that this unit belongs to, if any. */
 export function findUnitManager(unit: string): Manager | null {
   if (/^pacemaker(_remote)?\.service$/.test(unit)) return "Pacemaker";
   if (unit.startsWith("cloudera-scm-")) return "Cloudera Manager";
@@ -44,7 +47,10 @@ export function hasPacemakerDropIn(dropInPaths: string): boolean {
   return dropInPaths.includes("/50-pacemaker.conf");
 }
 
-/** Names the innermost service of a control group, such as `0::/user.slice/user-1000.slice/user@1000.service/app.slice/x.service`. */
+/**
+ * Returns the innermost service of a cgroup path such as
+ * `0::/user.slice/user-1000.slice/user@1000.service/app.slice/x.service`.
+ */
 export function findCgroupUnit(cgroup: string, account: string): Unit | null {
   const unit = cgroup.split("/").findLast((part) => part.endsWith(".service"));
   if (unit === undefined) return null;

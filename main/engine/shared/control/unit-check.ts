@@ -5,7 +5,10 @@ import type { Unit } from "../service-control";
 import { findBystanders, listUnitProcesses, nameProcesses, type ProcessRow } from "./process-table";
 import { hasPacemakerDropIn, unitScript } from "./systemd";
 
-/** `absent PATH` is true only if the path certainly does not exist: a directory that the login cannot search proves nothing. */
+/**
+ * `absent PATH` succeeds only if the path definitely does not exist. It fails if the login user cannot search the
+ * parent directory.
+ */
 export const absentFunction = `absent() { [ ! -e "$1" ] || return 1; up=$1
  while up=\${up%/*}; [ "$up" ] && [ ! -e "$up" ]; do :; done; [ -x "$up/" ]; }`;
 
@@ -33,19 +36,19 @@ export function unitCheckCommand(unit: Unit, checksFiles: boolean): Command {
   return unit.user === undefined ? { argv: command.argv } : command;
 }
 
-/** What a plan does to one member. */
+/** Describes how a plan stops or starts one member. */
 export interface Intent {
   readonly node: string;
   readonly account: string;
-  /** 0 if the plan does not name the process. */
+  /** The process ID; 0 if the plan does not specify one. */
   readonly pid: number;
   /** The plan stops, kills or fences the server. */
   readonly stops: boolean;
-  /** The plan starts the server, or stops it while it works. */
+  /** True if the plan starts the server, or stops a working server that must be able to start again. */
   readonly needsStart: boolean;
 }
 
-/** Turns the `program`, `directory`, `file`, `unwritable` and `account` lines of a check into objections. */
+/** Converts the `program`, `directory`, `file`, `unwritable` and `account` lines of a check into blockers. */
 export function listMissingParts(text: string, node: string): readonly Sentence[] {
   const lines = [...new Set(text.split("\n"))];
   return lines.flatMap((line) => {
@@ -58,7 +61,7 @@ export function listMissingParts(text: string, node: string): readonly Sentence[
   });
 }
 
-/** Judges the answer to `unitCheckCommand`. `table` is null for a unit that runs a container. */
+/** Returns the blockers found in the output of `unitCheckCommand`. `table` is null for a unit that runs a container. */
 export function judgeUnit(
   { unit, user, remainsActive }: Unit,
   { node, pid, stops, needsStart }: Intent,

@@ -24,7 +24,7 @@ import { absentFunction, judgeUnit, listMissingParts, unitCheckCommand, type Int
 
 const limits: Limits = { deadlineMs: 30_000, maxBytes: 4 << 20 };
 
-/** Ends the checks of one member early. */
+/** Thrown to end the checks of one member early. */
 class Unverified extends Error {
   readonly objection: Sentence;
   constructor(objection: Sentence) {
@@ -34,8 +34,8 @@ class Unverified extends Error {
 }
 
 /**
- * Checks on one host, without changing anything, that the login may run the effects of a plan and that each stop and start among them
- * can work. Returns the objections. Throws SshError.
+ * Checks on one host, without changing anything, that the login user may run a plan's commands and that each stop and
+ * start can work. Returns the blockers. Throws SshError.
  */
 export async function verifyEffects(access: NodeAccess, effects: readonly Effect[]): Promise<readonly Sentence[]> {
   const { node } = access;
@@ -56,7 +56,7 @@ export async function verifyEffects(access: NodeAccess, effects: readonly Effect
   });
   const known = members.flatMap(({ control, intent }) => (control === null ? [] : [{ control, intent }]));
   if (known.length < members.length) return [sentence("control/unknown", { node })];
-  // What only prevents a start must not prevent the fencing of a failed primary.
+  // A problem that only prevents a start must not block the fencing of a failed primary.
   const ruledOut = known.flatMap(({ control, intent }) =>
     intent.needsStart || control.kind === "managed" || control.kind === "systemd"
       ? findControlObjections(control, node)
@@ -74,7 +74,7 @@ export async function verifyEffects(access: NodeAccess, effects: readonly Effect
   ];
   const forbidden = await findForbidden(access, commands);
   if (forbidden.length > 0) {
-    // The checks below need rights too; one list spares the operator a second round.
+    // The checks below need privileges too, so report all missing sudo rules at once.
     const checks = known.flatMap(({ control, intent }) => listPrivilegedChecks(control, intent));
     return [describeMissingRights(access, [...forbidden, ...(await findForbidden(access, checks))])];
   }
@@ -99,7 +99,9 @@ export async function verifyEffects(access: NodeAccess, effects: readonly Effect
   return objections;
 }
 
-/** A tool that is missing would otherwise show only after the server was stopped for it. */
+/**
+ * Checks that the tools exist, because a missing one would otherwise be noticed only after the server has been stopped.
+ */
 async function verifyTools(access: NodeAccess, programs: readonly string[]): Promise<readonly Sentence[]> {
   const paths = [...new Set(programs)].filter((program) => program.startsWith("/") && program !== "/bin/sh");
   return (await listAbsent(access, paths)).map((program) =>
@@ -243,7 +245,10 @@ async function verifyLaunch(access: NodeAccess, control: Launched, intent: Inten
   return objections;
 }
 
-/** A signal to a unit's main process stops the whole unit, or makes systemd restart the server behind the plan's back. */
+/**
+ * Checks that the process is not a unit's main process. Signalling that would stop the whole unit or make systemd
+ * restart the server during the plan.
+ */
 async function verifyOutsideUnit(
   access: NodeAccess,
   { node, pid, account }: Intent,
@@ -254,7 +259,8 @@ async function verifyOutsideUnit(
   const manager = findUnitManager(unit.unit);
   if (manager !== null) return [sentence("control/managed", { node, manager })];
   if (isGeneralUnit(unit.unit)) return [];
-  // A host whose control groups are named by another system's systemd has no answer, and no such unit.
+  // If the cgroup names come from another system's systemd, the unit does not exist on this host and the query returns
+  // nothing.
   const mainPid = Number(pairsOf((await query(access, showUnit(unit, ["MainPID"]))).stdout).get("MainPID"));
   if (mainPid !== pid) return [];
   const bystanders = findBystanders(
@@ -290,7 +296,7 @@ async function verifySupervisor(
   { node, needsStart }: Intent,
 ): Promise<readonly Sentence[]> {
   if (!needsStart) return [];
-  // The exit code is not 0 for a stopped program, so the text decides.
+  // The exit code is nonzero for a stopped program, so check the output instead.
   const { stdout, stderr } = await query(access, { argv: ["supervisorctl", "status", program], runAs: "root" });
   if (/\s(STOPPED|STARTING|RUNNING|BACKOFF|STOPPING|EXITED|FATAL)\b/.test(stdout)) return [];
   return [sentence("control/check-failed", { node, said: `${stdout}${stderr}`.trim().split("\n").at(-1) ?? "" })];

@@ -4,18 +4,18 @@ import { parseJsonObject, type JsonObject } from "../../../probe/parse/json";
 import { readOptional, requireField } from "../../../probe/parse/optional";
 import { NotThere, type HttpCall, type HttpLogin } from "../../../probe/probe";
 
-/** What a daemon measures, by the names of its beans. */
+/** A daemon's JMX beans, looked up by name. */
 export interface Beans {
-  /** Null where it has none of that name. */
+  /** Returns null if there is no bean with that name. */
   bean(name: string): JsonObject | null;
-  /** The first whose name begins so, as `RpcActivityForPort8020`. */
+  /** Returns the first bean whose name starts with the prefix, such as `RpcActivityForPort8020`. */
   beanLike(beginning: string): JsonObject | null;
   beansLike(beginning: string): readonly JsonObject[];
 }
 
 /**
- * One request a daemon and look, because each is a line in its own log. Java's own beans are left out: one of them, of the flight recorder,
- * has 200 kB.
+ * Fetches all Hadoop beans in one request per poll, because the daemon logs every request. The JVM's own beans are
+ * excluded: the flight recorder bean alone is 200 kB.
  */
 export function beansCall(login: HttpLogin): HttpCall {
   return { kind: "http", login, method: "GET", path: "/jmx?qry=Hadoop:*" };
@@ -25,6 +25,7 @@ export function beansCall(login: HttpLogin): HttpCall {
 const nonFinite = /(" ?: ?)-?(?:NaN|Infinity)(?=\s*[,}])/g;
 
 /**
+ * Parses a response from /jmx, for example:
  * ```
  * { "beans" : [ { "name" : "Hadoop:service=NameNode,name=NameNodeStatus", "State" : "active", …
  * ```
@@ -47,13 +48,16 @@ export function parseBeans(what: string, text: string): Beans {
   };
 }
 
-/** How busy a daemon is. A metric that it does not report is null. */
+/** A daemon's heap and RPC load. Metrics that it does not report are null. */
 export interface Load {
   readonly heapRatio: number | null;
-  /** Over all its ports, with the slowest port's times; null if it counts none, as a ResourceManager that was active once (3.4). */
+  /**
+   * RPC counts summed over all ports, with the times of the slowest port. Null if the daemon reports no RPC metrics,
+   * like a formerly active ResourceManager in Hadoop 3.4.
+   */
   readonly calls: {
     readonly waiting: number | null;
-    /** Busy handlers; reported since 3.3.5. */
+    /** The number of busy handlers; reported since Hadoop 3.3.5. */
     readonly handled: number | null;
     readonly connections: number | null;
     readonly queueMs: number | null;
@@ -61,7 +65,7 @@ export interface Load {
   } | null;
 }
 
-/** Null while it starts. */
+/** Returns null while the daemon is starting. */
 export function loadIn({ bean, beansLike }: Beans): Load | null {
   const [memory, ports] = [bean("JvmMetrics"), beansLike("RpcActivityForPort")];
   if (memory === null) return null;

@@ -8,7 +8,7 @@ import { notableRise } from "../notable-rise";
 import type { Load } from "./beans";
 import type { HadoopEngine } from "./messages";
 
-/** How busy a daemon is with what others ask of it. */
+/** Builds a daemon's RPC load metrics. */
 export function callFigures(engine: HadoopEngine, answer: Reading<Load>): readonly NamedFigure[] {
   const said = (
     name: "waiting" | "handlers" | "queueTime" | "callTime" | "connections",

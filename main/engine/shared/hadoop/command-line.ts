@@ -5,7 +5,7 @@ import { toolCommand } from "../control/container";
 import { controlOf } from "../service-control";
 import type { HadoopEngine } from "./messages";
 
-/** A daemon beside which `hdfs` or `yarn` is run, as its account and with its configuration. */
+/** A daemon on whose host the `hdfs` or `yarn` command is run, using the daemon's account and configuration. */
 export interface ToolSite {
   readonly member: string;
   readonly node: string;
@@ -22,7 +22,10 @@ export function toolObjections(engine: HadoopEngine, { member, settings }: ToolS
   return settings.tool === "" ? [sentence(`${engine}/no-tool`, { member })] : [];
 }
 
-/** With a script, that has the tool as `$0` and the words behind it. */
+/**
+ * Runs the `hdfs` or `yarn` command. If `script` is given, it runs instead, with the command as `$0` and `words` as its
+ * arguments.
+ */
 export function byTool({ settings }: ToolSite, words: readonly string[], script?: string): Effect {
   const { tool, account, configurationDirectory } = settings;
   const shell = script === undefined ? [] : ["/bin/sh", "-c", script];
@@ -30,17 +33,20 @@ export function byTool({ settings }: ToolSite, words: readonly string[], script?
   return { kind: "run", command: toolCommand(controlOf(settings.control), account, argv, "running") };
 }
 
-/** What only the command line can do with Kerberos; else the call, which starts no JVM. */
+/**
+ * Uses the RPC, which avoids starting a JVM, unless the cluster uses Kerberos, which requires the command-line tool.
+ */
 export function callOrTool(site: ToolSite, call: HadoopCall, words: readonly string[]): Effect {
   return site.settings.kerberos ? byTool(site, words) : call;
 }
 
-/** A JVM starts, and asks for a ticket of the service. */
+/** Allows for starting a JVM and requesting a service ticket. */
 const ticketMs = 120_000;
 
 /**
- * With Kerberos a plan says whose ticket it uses, and begins by trying it on each such host: one that is missing must not show between two
- * steps. `trial` has the words of a question that changes nothing and is answered only with a ticket.
+ * Returns a wrapper that adds Kerberos ticket checks to a recovery. The plan names each account whose ticket it uses
+ * and tests those tickets first, so that a missing ticket does not fail the run halfway. `trial` returns the arguments
+ * of a read-only command that requires a ticket.
  */
 export function withTickets<S, T extends ToolSite>(
   engine: HadoopEngine,

@@ -7,7 +7,10 @@ export interface HadoopConfiguration {
   readonly unread: readonly string[];
 }
 
-/** Old names that Hadoop still accepts (HdfsConfiguration, YarnConfiguration and Configuration), for the settings that are read here. */
+/**
+ * Deprecated names that Hadoop still accepts (see HdfsConfiguration, YarnConfiguration and Configuration) for the
+ * settings that Evenkeel reads.
+ */
 export const deprecatedKeys: ReadonlyMap<string, string> = new Map([
   ["fs.default.name", "fs.defaultFS"],
   ["dfs.http.address", "dfs.namenode.http-address"],
@@ -23,13 +26,16 @@ export const deprecatedKeys: ReadonlyMap<string, string> = new Map([
   ["yarn.resourcemanager.zk-address", "hadoop.zk.address"],
 ]);
 
-/** What `${name}` and `${env.NAME}` may refer to besides other settings. */
+/**
+ * The system properties and environment variables that `${name}` and `${env.NAME}` can refer to, in addition to other
+ * settings.
+ */
 export interface Variables {
   readonly properties?: ReadonlyMap<string, string>;
   readonly environment?: ReadonlyMap<string, string>;
 }
 
-/** Hadoop's own limit. */
+/** The same limit as in Hadoop's Configuration class. */
 const maxSubstitutions = 20;
 
 /**
@@ -59,7 +65,7 @@ export function parseConfiguration(text: string, variables: Variables = {}): Had
   return { setting, unread };
 }
 
-/** Hadoop accepts `true` in any letter case, and so the words of its enumerations. */
+/** Hadoop accepts booleans and enum values in any letter case. */
 export function isWord(value: string | null, word: string): boolean {
   return value?.toLowerCase() === word.toLowerCase();
 }
@@ -134,7 +140,7 @@ function readField({ children, attributes }: XmlElement, name: string): string {
   return (children.find(({ tag }) => tag === name)?.text ?? attributes[name] ?? "").trim();
 }
 
-/** `n1:8020`; an address without a port has the one that the service has by default. */
+/** A host and port, such as `n1:8020`. If the configuration gives no port, the service's default applies. */
 export interface HadoopAddress {
   readonly host: string;
   readonly port: number;
@@ -150,17 +156,17 @@ export function addressText({ host, port }: HadoopAddress): string {
   return `${host}:${port}`;
 }
 
-/** A daemon that is told to listen there takes connections at each address of its host. */
+/** Returns true if a daemon bound to this address accepts connections on all interfaces. */
 export function isEverywhere(host: string): boolean {
   return host === "0.0.0.0" || host === "::" || host === "";
 }
 
-/** Where to reach, from its own host, a daemon that listens at this address. */
+/** Returns the address to connect to, from the same host, for a daemon bound to `host`. */
 export function dialled(host: string): string {
   return isEverywhere(host) ? "127.0.0.1" : host;
 }
 
-/** `nn1,nn2` */
+/** Splits a comma-separated list such as `nn1,nn2`. */
 export function listOf(text: string): readonly string[] {
   return text
     .split(",")

@@ -3,12 +3,12 @@ import { NotThere, ParseError, type Probe } from "../../../probe/probe";
 import { parseAddresses } from "../host-addresses";
 import type { HadoopEngine } from "./messages";
 
-/** The shell reads them one by one. */
+/** Limits the work, because the shell reads the connection table one line at a time. */
 const mostLines = 8_000;
 
 /**
- * The addresses that programs of a host are connected to at this port, by its own table of connections: so it shows what a daemon tells nobody.
- * Builtins only.
+ * Lists the remote addresses that the host is connected to on this port, using the kernel's TCP tables. This reveals
+ * connections that a daemon does not report. Uses only shell builtins.
  */
 export function connectionsProbe(engine: HadoopEngine, port: number): Probe<readonly string[]> {
   const wanted = port.toString(16).toUpperCase().padStart(4, "0");
@@ -20,7 +20,8 @@ export function connectionsProbe(engine: HadoopEngine, port: number): Probe<read
 }
 
 /**
- * Addresses stand as the processor keeps them, four bytes at a time; one of version 4 may stand within one of version 6.
+ * Addresses are hexadecimal, in four-byte groups in host byte order. An IPv4 address may be mapped into an IPv6
+ * address.
  * ```
  * to 0000000000000000FFFF0000850512C6
  * read 41
@@ -30,7 +31,8 @@ function parseConnections(engine: HadoopEngine, text: string): readonly string[]
   const lines = /^read (\d+)$/m.exec(text)?.[1];
   if (lines === undefined) throw new ParseError("what the host is connected to", text);
   const found = new Set([...text.matchAll(/^to ([0-9A-F]+)$/gm)].map(([, hex = ""]) => addressOf(hex)));
-  // Every table begins with a heading. What was found counts all the same; that there is none shows only in the whole of it.
+  // Every table has a header, so zero lines means that it was unreadable. A partial read can prove that a connection
+  // exists, but not that none does.
   const isWhole = Number(lines) > 0 && Number(lines) < mostLines;
   if (found.size === 0 && !isWhole) throw new NotThere(sentence(`${engine}/connections-unread`));
   return [...found];

@@ -1,6 +1,6 @@
 import type { Drawing } from "../../../../contract/model/topology";
 
-/** One part of a drawing for each kind of daemon, in the order of `names`. */
+/** Builds one diagram group for each kind of daemon, in the order of `names`. */
 export function daemonParts(
   names: Readonly<Record<string, string>>,
   daemons: readonly { readonly kind: string; readonly member: string }[],

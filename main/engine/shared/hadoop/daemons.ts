@@ -10,19 +10,19 @@ import { findHadoopControl } from "./launch";
 import type { HadoopEngine } from "./messages";
 import { defineSiteFilter } from "./site-filter";
 
-/** A process of Hadoop with what its configuration says. */
+/** A Hadoop process and its configuration. */
 export interface HadoopDaemon {
   readonly process: HostProcess;
   readonly configuration: HadoopConfiguration;
-  /** Where its files are; empty where the login may not see it. */
+  /** The directory of the daemon's configuration files; empty if the SSH user cannot determine it. */
   readonly configurationDirectory: string;
-  /** Hadoop 2 has other default ports and other start scripts. */
+  /** Hadoop 2 has different default ports and start scripts. */
   readonly isHadoop2: boolean;
   readonly logFile: string;
-  /** The command line of its engine beside it; empty where none is found. */
+  /** The path of the `hdfs` or `yarn` command on the daemon's host; empty if not found. */
   readonly tool: string;
   readonly control: ServiceControl;
-  /** Rights that were missing to read its files. */
+  /** Permission errors encountered while reading the daemon's files. */
   readonly problems: readonly Sentence[];
 }
 
@@ -63,7 +63,10 @@ const wantedSettings = [
   "yarn.nodemanager.recovery.supervised",
 ];
 
-/** Where the daemon reads its configuration, and the files there. Cloudera's manager gives each process a directory of its own. */
+/**
+ * Prints the daemon's configuration directory and the selected settings in it. Cloudera Manager gives each process its
+ * own directory.
+ */
 const configureScript = `
 pid=$1 home=$2 engine=$3 root=$4 directory=$5 daemon=$6 common=$7
 variable() { tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n "s/^$1=//p"; } 2>/dev/null
@@ -103,13 +106,15 @@ function listVariables({ argv, account }: HostProcess, output: string): Variable
   };
 }
 
-/** Names the files that could not be read, because the settings in them are missing from what was discovered. */
+/**
+ * Reports the configuration files that could not be read, because their settings are missing from the discovery result.
+ */
 export function listUnreadFiles(engine: HadoopEngine, node: string, daemon: HadoopDaemon): readonly Sentence[] {
   const files = [...new Set(daemon.configuration.unread)];
   return [...files.map((file) => sentence(`${engine}/file-unread`, { node, file })), ...daemon.problems];
 }
 
-/** The daemons of this host whose main class is one of these. */
+/** Finds the daemons on this host whose main class is in `mainClasses`. */
 export async function hadoopDaemons(
   engine: HadoopEngine,
   access: NodeAccess,
@@ -165,7 +170,10 @@ async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: Hos
   };
 }
 
-/** The settings by which a daemon's host reaches its two ports. */
+/**
+ * Maps a daemon's RPC and web ports to the address and ports at which its host can reach them, for example through
+ * container port publishing.
+ */
 export function mapPorts<L extends { readonly host: string; readonly port: number; readonly httpPort: number }>(
   process: HostProcess,
   listening: L,
@@ -173,7 +181,7 @@ export function mapPorts<L extends { readonly host: string; readonly port: numbe
   const { host, port, httpPort } = listening;
   const [rpc, web] = [mapAddress(process, host, port), mapAddress(process, host, httpPort)];
   if (httpPort === 0) return { ...listening, ...rpc };
-  // One host setting serves both ports, so published ports are used only if both are published there.
+  // Both ports share one host setting, so published ports are used only if both are published on the same address.
   if (rpc.host === web.host) return { ...listening, ...rpc, httpPort: web.port };
   return { ...listening, host: findContainer(process.service)?.address || host };
 }
@@ -186,7 +194,10 @@ done
 exit 0
 `.trim();
 
-/** Which of these names are the host's own, as it resolves them itself: a daemon finds its own settings that way. */
+/**
+ * Returns the names in `hosts` that resolve to this host's own addresses. A Hadoop daemon identifies its own settings
+ * in the same way.
+ */
 export async function ownNames(access: NodeAccess, hosts: readonly string[]): Promise<readonly string[]> {
   const { stdout } = await access.run(
     { argv: ["/bin/sh", "-c", ownScript, "sh", ...new Set(hosts)] },

@@ -6,7 +6,10 @@ import type { OfMember } from "../conditions";
 import { rewriteFile } from "../rewrite-file";
 import type { HadoopEngine } from "./messages";
 
-/** The names in the file that lists the workers to be emptied; who reads it tells of it only after having read it anew. */
+/**
+ * Reads the entries of the exclude file, which lists the workers to decommission. The master reflects a change only
+ * after it reloads the file.
+ */
 export function excludeFileProbe(engine: HadoopEngine, path: string): Probe<readonly string[]> {
   const file = quote([path]);
   const script = `if [ -r ${file} ]; then while read -r line || [ "$line" ]; do echo "line $line"; done <${file}; else echo closed; fi`;
@@ -14,7 +17,7 @@ export function excludeFileProbe(engine: HadoopEngine, path: string): Probe<read
 }
 
 /**
- * Several names may stand on a line, and a comment behind them.
+ * A line may contain several names, followed by a comment.
  * ```
  * line h3:9866 h4 # bad disks
  * ```
@@ -29,18 +32,18 @@ function parseExcludeFile(engine: HadoopEngine, text: string): readonly string[]
   );
 }
 
-/** A worker by the name that is written into the lists. */
+/** Identifies a worker by the name written into a master's exclude file. */
 export interface OfListed extends OfMember {
   readonly name: string;
 }
 
-/** What the list of a master calls a worker, and whom else it names. */
+/** The entries of a master's exclude file, split into those for one worker and all the others. */
 export interface ListRead {
   readonly own: readonly string[];
   readonly others: string;
 }
 
-/** `ways`: all that the worker may be called there. Null where the list could not be read. */
+/** `ways` lists all names that the file may use for the worker. Returns null if the file could not be read. */
 export function readList(excluded: Reading<readonly string[]> | null, ways: readonly string[]): ListRead | null {
   if (excluded?.kind !== "value") return null;
   return {
@@ -49,12 +52,12 @@ export function readList(excluded: Reading<readonly string[]> | null, ways: read
   };
 }
 
-/** The same for lists that differ in their order alone. */
+/** Sorts and deduplicates the names, so that lists that differ only in order produce the same text. */
 export function listText(names: readonly string[]): string {
   return [...new Set(names)].toSorted().join(", ");
 }
 
-/** The conditions that the lists are held to. */
+/** Creates the conditions that recoveries check on exclude files. */
 export function excludeFileChecks<S>(
   engine: HadoopEngine,
   excludedOf: (now: S, member: string) => Reading<readonly string[]> | null,
@@ -78,7 +81,7 @@ export function excludeFileChecks<S>(
         : sentence(`${engine}/not-in-list`, { member, name }),
     notExcluded: (now: S, { member, name }: OfListed): Sentence | null =>
       listOf(now, { member, name })?.own.length === 0 ? null : sentence(`${engine}/in-list`, { member, name }),
-    /** Whoever else were lost from the list, or came to it, would change its state with the worker that is meant. */
+    /** Any other entry that was added or removed would take effect together with the intended change. */
     othersKept: (now: S, { member, name, others }: OfListed & { readonly others: string }): Sentence | null =>
       listOf(now, { member, name })?.others === others
         ? null
@@ -93,7 +96,7 @@ interface ExcludeHolds {
   notExcluded(facts: { readonly member: string; readonly name: string }): Condition;
 }
 
-/** A master whose list is to name a worker, or no longer. */
+/** Describes adding a worker to, or removing it from, one master's exclude file. */
 export interface ListToEdit {
   readonly master: {
     readonly member: string;
@@ -107,7 +110,7 @@ export interface ListToEdit {
 
 const deadlineMs = 30_000;
 
-/** Writes a worker into the list of one master (`exclude`), or takes it off (`include`). */
+/** Builds the step that adds a worker to one master's exclude file (`exclude`) or removes it (`include`). */
 export function editStep(
   engine: HadoopEngine,
   holds: ExcludeHolds,
@@ -132,14 +135,17 @@ export function editStep(
   };
 }
 
-/** As Hadoop reads it: several names may stand on a line, and a comment behind them, which goes with the last of them. */
+/**
+ * An awk program that removes the given names. As in Hadoop, a line may contain several names and a trailing comment.
+ * The comment is removed with the last name.
+ */
 const withoutNamed = `{
   found = left = 0
   for (i = 1; i <= NF && $i !~ /^#/; i++) if ($i in named) { $i = ""; found = 1 } else if ($i != "") left = 1
   if (left || !found) print
 }`;
 
-/** Hadoop takes all of these between two names. */
+/** Splits fields on the same whitespace characters that Hadoop accepts between names. */
 function rewrite(file: string, program: string, names: readonly string[]): readonly [string, ...string[]] {
   return rewriteFile(file, `BEGIN { FS = "[ \\t\\f\\r]+"; for (at in word) named[word[at]] }\n${program}`, names);
 }

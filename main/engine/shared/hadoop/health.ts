@@ -15,7 +15,7 @@ export interface NotFound {
 
 type AnyDaemon = Daemon<ProcessMember["site"]>;
 
-/** The rules over any daemon of Hadoop, whatever its kind; `serviceOf` says what people call that. */
+/** Creates the health rules common to all Hadoop daemons. `serviceOf` returns a daemon's display name. */
 export function daemonRules<S, D extends AnyDaemon>(
   engine: HadoopEngine,
   daemonsOf: (snapshot: S) => readonly D[],
@@ -46,7 +46,10 @@ export function daemonRules<S, D extends AnyDaemon>(
   return { ...rule, each, notRead };
 }
 
-/** Says of each daemon that the cluster's own members and configuration tell of, and that is not watched, that nothing is known of it. */
+/**
+ * Creates a rule that reports an unknown state for each daemon that the cluster refers to but Evenkeel does not
+ * monitor.
+ */
 export function whereNotFound<S>(
   engine: HadoopEngine,
   missing: (snapshot: S) => readonly NotFound[],
@@ -65,7 +68,7 @@ export function whereNotFound<S>(
   });
 }
 
-/** Of daemons that serve: what else was asked of them and not answered. */
+/** Creates a rule that reports active, standby and observer daemons for which some probes failed. */
 export function whereDaemonPartlyRead<S, D extends AnyDaemon>(
   engine: HadoopEngine,
   daemonsOf: (snapshot: S) => readonly D[],
@@ -83,7 +86,7 @@ export function whereDaemonPartlyRead<S, D extends AnyDaemon>(
   );
 }
 
-/** A standby ResourceManager before 3.3 redirects the request for its metrics, which is no fault. */
+/** Before Hadoop 3.3, a standby ResourceManager redirects requests for its metrics. This is not an error. */
 function isLeftToActive({ standing }: AnyDaemon, reading: Reading<unknown>): boolean {
   return (
     standing.kind === "standby" && reading.kind === "not-there" && reading.reason.code === "yarn/only-active-tells"

@@ -3,7 +3,7 @@ import { scriptControl } from "../control/launch";
 import { findSystemProperty, omitVariables } from "../java-process";
 import type { ServiceControl } from "../service-control";
 
-/** What discovery found of Hadoop's scripts beside a daemon. */
+/** The Hadoop scripts that discovery found on a daemon's host. */
 export interface HadoopScripts {
   readonly configurationDirectory: string;
   readonly isHadoop2: boolean;
@@ -16,13 +16,13 @@ export interface HadoopScripts {
 }
 
 /**
- * A daemon that Hadoop's scripts put in the background is started by them again, so that its PID file is right for stop-dfs.sh.
- * Any other hand-started daemon keeps its own arguments and environment.
+ * Determines how to restart a daemon. One that Hadoop's scripts started is restarted through them, so that stop-dfs.sh
+ * finds a correct PID file. Any other manually started daemon is restarted with its original arguments and environment.
  */
 export function findHadoopControl(process: HostProcess, scripts: HadoopScripts): ServiceControl {
   const { configurationDirectory, isHadoop2, tool, daemonScript } = scripts;
   const command = process.argv.find((word) => word.startsWith("-Dproc_"))?.slice("-Dproc_".length) ?? "";
-  // In the foreground the log file is called hadoop.log.
+  // A process running in the foreground logs to hadoop.log, without the command in the file name.
   const isDaemon = command !== "" && findSystemProperty(process, "hadoop.log.file")?.includes(`-${command}-`) === true;
   const program = isHadoop2 ? daemonScript : tool;
   if (!isDaemon || program === "" || configurationDirectory === "") return process.service;

@@ -8,10 +8,10 @@ interface Logging extends SettingFields {
 }
 
 /**
+ * Hadoop logs use the host's local time, without a time zone:
  * ```
  * 2026-12-17 17:06:37,641 INFO org.apache.hadoop.ha.NodeFencer: ====== Beginning Service Fencing Process... ======
  * ```
- * The time is the host's own, without a zone.
  */
 export const hadoopLogs: Pick<EngineLogs<Logging>, "sources" | "timeOf"> = {
   sources: ({ settings }) => [

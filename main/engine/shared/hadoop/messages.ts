@@ -1,8 +1,8 @@
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 
-/** Engines whose members are daemons of Hadoop. */
+/** The engines whose members are Hadoop daemons. */
 export type HadoopEngine = "hdfs" | "yarn";
 
-/** What is said of any of them. */
+/** The messages shared by the HDFS and YARN engines. */
 export const hadoopMessages = { en, "zh-CN": zhCN } as const;

@@ -4,21 +4,21 @@ import type { HadoopEngine } from "./messages";
 
 export interface Worker {
   readonly name: string;
-  /** All that a list may call it. */
+  /** All names that an exclude file may use for this worker. */
   readonly ways: readonly string[];
   readonly isServing: boolean;
-  /** It serves again as soon as no list names it. */
+  /** True if the worker returns to service as soon as it is removed from the exclude file. */
   readonly isKeptOut: boolean;
 }
 
 interface Refresh {
   readonly leaving: readonly string[];
-  /** Those of which it is sure. */
+  /** The workers that are certain to return to service. */
   readonly returning: readonly string[];
   readonly warnings: readonly Sentence[];
 }
 
-/** What follows when a master reads its exclude file as it is now. */
+/** Predicts what happens when a master reloads its current exclude file. */
 export function refreshOf(engine: HadoopEngine, list: readonly string[], workers: readonly Worker[]): Refresh {
   const isNamed = ({ ways }: Worker): boolean => ways.some((way) => list.includes(way));
   const leaving = workers
@@ -29,7 +29,7 @@ export function refreshOf(engine: HadoopEngine, list: readonly string[], workers
     .filter((one) => one.isKeptOut && !isNamed(one))
     .map(({ name }) => name)
     .toSorted();
-  // Hadoop resolves names, so each of these may be any worker.
+  // Hadoop resolves host names, so an unrecognized entry may be an alias of any worker.
   const strangers = list.filter((name) => !workers.some(({ ways }) => ways.includes(name)));
   return {
     leaving,
@@ -42,7 +42,10 @@ export function refreshOf(engine: HadoopEngine, list: readonly string[], workers
   };
 }
 
-/** A master reads the whole file: what somebody wrote there earlier would take effect with the one worker that is meant. */
+/**
+ * A master reloads the entire file, so earlier edits that are still pending would take effect together with the
+ * intended change.
+ */
 export function whyOthersChange(
   engine: HadoopEngine,
   list: Reading<readonly string[]> | null,

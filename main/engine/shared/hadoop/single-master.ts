@@ -3,7 +3,7 @@ import type { HealthRule } from "../../engine";
 /** The message parameter that selects the wording for a cluster without high availability. */
 export const singleMaster = { topology: "single" } as const;
 
-/** Makes a rule's findings give the advice for one NameNode or ResourceManager if the cluster has no standby. */
+/** Wraps a rule so that its findings use the non-HA wording if the cluster has a single NameNode or ResourceManager. */
 export function adviseForTopology<S>(rule: HealthRule<S>, isSingle: (snapshot: S) => boolean): HealthRule<S> {
   const find = (snapshot: S) =>
     rule

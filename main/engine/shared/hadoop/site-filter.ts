@@ -1,10 +1,10 @@
 /**
- * Shell functions that print selected properties of Hadoop's site files. The files hold object store keys and directory passwords, so
- * nothing else may leave the host. Only shell builtins are used, because a routine read runs them too. The functions share the node's
- * persistent shell, hence the `hx_` prefix.
+ * Shell functions that print selected properties of Hadoop's site files. The files contain object store keys and
+ * directory passwords, so no other property may leave the host. Only shell builtins are used, because regular polling
+ * also runs these functions. They are defined in the node's persistent shell, hence the `hx_` prefix.
  */
 
-/** Of a fencing command only the program is kept: power switches take their passwords as arguments. */
+/** Strips the arguments from fencing commands, because power switch tools take passwords as arguments. */
 const dropFencingArguments = `hx_fence() {
   hx_rest=$hx_plain$hx_nl hx_value=
   while case $hx_rest in *"&#10;"*) ;; *) false;; esac; do hx_rest=\${hx_rest%%"&#10;"*}$hx_nl\${hx_rest#*"&#10;"}; done
@@ -49,12 +49,15 @@ const readAttribute = `hx_attr() {
   done
 }`;
 
-/** `$2` is the text as XML, if that differs from the text itself. */
+/** `$1` is the plain text. `$2` is its XML form, if that is different. */
 const addText = `hx_text() {
   case $hx_in in name) hx_name=$hx_name$1;; final) hx_final=$hx_final$1;; value) hx_value=$hx_value\${2-$1} hx_plain=$hx_plain$1;; esac
 }`;
 
-/** Arguments: the file, its include depth and the rest of its current line, which reading an included file overwrites. */
+/**
+ * Arguments: the file, its include depth and the rest of the current line. The line is passed in because reading an
+ * included file overwrites it.
+ */
 const handleTag = `hx_element() {
   if [ "$hx_skip" ]; then case $hx_tag in /*include*) hx_skip=;; esac; return 0; fi
   hx_in=

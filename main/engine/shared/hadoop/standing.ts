@@ -6,10 +6,13 @@ import { notServing, type NotServing, type Witnesses } from "../member-process";
 import type { Liveness } from "../process-liveness";
 import type { HadoopEngine } from "./messages";
 
-/** What a daemon is now. Only those that take turns have roles; the others run or do not. */
+/**
+ * A daemon's current state. Only HA daemons (NameNodes and ResourceManagers) have roles; the others are either running
+ * or not.
+ */
 export type Standing = { readonly kind: "active" | "standby" | "observer" | "starting" | "running" } | NotServing;
 
-/** What is known of any daemon of Hadoop. */
+/** The status fields common to all Hadoop daemons. */
 export interface Daemon<Site> {
   readonly site: Site;
   readonly member: string;
@@ -17,14 +20,14 @@ export interface Daemon<Site> {
   readonly reachability: Reachability;
   readonly standing: Standing;
   readonly liveness: Reading<Liveness>;
-  /** What it tells of its own work. */
+  /** The daemon's own status report. */
   readonly answer: Reading<unknown>;
   readonly keepsRestarting: boolean;
 }
 
 const roles = ["active", "standby", "observer"] as const;
 
-/** `state`: the role it gives itself, in Hadoop's own words; null where it tells none. */
+/** `state` is the HA role that the daemon reports, in Hadoop's spelling, or null if it reports none. */
 export function daemonStanding(
   engine: HadoopEngine,
   member: string,
@@ -34,18 +37,18 @@ export function daemonStanding(
 ): Standing {
   if (state !== null) return { kind: roles.find((role) => role === state) ?? "starting" };
   if (answer.kind === "value") return { kind: "running" };
-  // It answers, and tells of nothing yet.
+  // The daemon responds but has no metrics yet.
   if (answer.kind === "not-there" && answer.reason.code.startsWith(`${engine}/`)) return { kind: "starting" };
   return notServing(engine, member, answer.reason, witnesses);
 }
 
-/** The role that stands in an answer. */
+/** Returns the HA role contained in a daemon's response, or null. */
 export function stateIn(answer: Reading<unknown>): string | null {
   const value = answer.kind === "value" ? answer.value : null;
   return typeof value === "object" && value !== null && "state" in value ? String(value.state) : null;
 }
 
-/** What a member is shown as; of one that cannot be told why not. */
+/** Returns the role to display for a member, or the reason why it is unknown. */
 export function daemonRole(engine: HadoopEngine, { standing, answer, liveness }: Daemon<unknown>): Figure {
   switch (standing.kind) {
     case "active":

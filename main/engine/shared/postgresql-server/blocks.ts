@@ -3,22 +3,28 @@ import { sentence } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import { figureOf, nothing } from "../figure-of";
 
-/** Of one run of a server, as pg_stat_database sums them up since its statistics were last reset. */
+/**
+ * Block counters from pg_stat_database, summed over all databases since the last statistics reset, with the server's
+ * start time.
+ */
 export interface BlockCounters {
   readonly startedAt: number;
-  /** Found in shared buffers. */
+  /** The number of blocks found in shared buffers. */
   readonly hitBlocks: number | null;
-  /** Asked of the operating system. */
+  /** The number of blocks requested from the operating system. */
   readonly readBlocks: number | null;
 }
 
-/** Blocks asked for between two readings, and how many of them were in shared buffers. */
+/** The number of blocks requested between two readings, and how many of them were found in shared buffers. */
 export interface Blocks {
   readonly asked: number;
   readonly hit: number;
 }
 
-/** Null until there are two readings of one run. Counters that step back were reset. */
+/**
+ * Returns the change between two readings. Returns null if a reading is missing, the server restarted, or the counters
+ * were reset.
+ */
 export function blocksSince(before: Reading<BlockCounters>, now: Reading<BlockCounters>): Blocks | null {
   if (before.kind !== "value" || now.kind !== "value") return null;
   if (before.value.startedAt !== now.value.startedAt) return null;
@@ -30,7 +36,7 @@ export function blocksSince(before: Reading<BlockCounters>, now: Reading<BlockCo
   return hit === null || read === null ? null : { asked: hit + read, hit };
 }
 
-/** Of the blocks asked for since the reading before; what the statistics hold since their start hides what it is now. */
+/** Returns the cache hit ratio since the previous reading. The cumulative ratio would hide recent changes. */
 export function hitRatio(state: Reading<BlockCounters>, blocks: Blocks | null): Figure {
   return figureOf(state, "ratio", () => {
     if (blocks === null) return sentence("probe/needs-two-readings");

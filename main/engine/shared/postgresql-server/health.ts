@@ -23,10 +23,10 @@ const connectionsDegradedRatio = 0.95;
 const wraparoundWatchAge = 1_000_000_000;
 const wraparoundCriticalAge = 1_600_000_000;
 
-/** A server as these rules see it, whoever promotes it. */
+/** The input of the health rules that the PostgreSQL and Patroni engines share. */
 export interface PostgresqlServer extends SlotKeeper {
   readonly member: string;
-  /** Null where it is not known. */
+  /** The server's role, or null if it is unknown. */
   readonly role: "primary" | "standby" | null;
   readonly work: Reading<
     Work & {
@@ -37,11 +37,14 @@ export interface PostgresqlServer extends SlotKeeper {
       } | null;
     }
   >;
-  /** Sessions whose writes have made no progress since the poll before. */
+  /** The number of sessions whose writes have made no progress since the previous poll. */
   readonly stalledWriteCount: number;
   readonly prepared: Reading<readonly PreparedTransaction[]>;
   readonly archiving: Reading<Archiving>;
-  /** The file its archiver failed on, as its process says; null for none. Told also where no login is let in. */
+  /**
+   * The WAL file that the archiver failed on, or null. It comes from the process title, so it is available without an
+   * SQL login.
+   */
   readonly archiver: { readonly failedFile: string; readonly evidence: Evidence } | null;
 }
 
@@ -49,7 +52,7 @@ type Rule<S> = HealthRule<S>;
 type ServersOf<S> = (snapshot: S) => readonly PostgresqlServer[];
 type Seen = Omit<Detection, "subject" | "evidence" | "facts"> & Pick<Detection, "facts">;
 
-/** What the replication slots of each server keep, and how long its disk holds it. */
+/** Creates the health rules for the WAL that replication slots retain and the disk space that remains. */
 export function slotRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>): readonly Rule<S>[] {
   const idle = [`${engine}/SlotInactive`, `${engine}/SlotLeftOver`] as const;
   return [
@@ -105,7 +108,7 @@ function ofSlot({ member, slots }: PostgresqlServer, { name }: Slot): Pick<Detec
   return { subject: { kind: "object", object: name, member }, evidence: [slots.evidence.id] };
 }
 
-/** A rule over each slot of each server. */
+/** Creates a detector that evaluates each replication slot of each server. */
 export function eachSlot<S>(
   serversOf: ServersOf<S>,
   see: (server: PostgresqlServer, slot: Slot, snapshot: S) => Seen | null,
@@ -142,15 +145,16 @@ function fillsDisk(engine: PostgresqlEngine, server: PostgresqlServer, slot: Slo
 }
 
 /**
- * It refuses new clients, by its own word: all connections are taken, or all but those kept for superusers. A limit of one role or one database
- * has the same code and shuts out nobody else, so only words that say so count; a server that speaks another language leaves a doubt.
+ * Returns true if the server refuses connections because it has reached max_connections or only reserved slots remain.
+ * Per-role and per-database limits use the same error code but do not affect other clients, so the message text is
+ * checked too. A non-English message is not recognized, and the server's state is then unknown.
  */
 export function isOutOfConnections(work: Reading<unknown>): boolean {
   if (work.kind === "value" || work.reason.code !== "wire/too-many-clients") return false;
   return /sorry, too many clients|remaining connection slots/.test(String(work.reason.facts["problem"]));
 }
 
-/** How each server bears its work: its archive, sessions, transactions and pages. */
+/** Creates the health rules for WAL archiving, sessions, transactions and page checksums. */
 export function workRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>): readonly Rule<S>[] {
   const each = (
     name: string,
@@ -177,7 +181,7 @@ export function workRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>):
     {
       code: `${engine}/PreparedTransactionOld`,
       level: "watch",
-      // A standby holds the same prepared transactions; they are settled on the primary.
+      // Report only on the primary. Standbys have the same prepared transactions but cannot resolve them.
       find: (snapshot) =>
         serversOf(snapshot)
           .filter(({ role }) => role === "primary")
@@ -221,7 +225,10 @@ export function workRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>):
   ];
 }
 
-/** A standby archives only where it always does; the figures of another are of the time when it was the primary. */
+/**
+ * Returns whether the server archives WAL. A standby does so only with archive_mode = always; otherwise its statistics
+ * date from when it was the primary.
+ */
 function archives({ mode }: Archiving, role: PostgresqlServer["role"]): boolean {
   return mode === "always" || (mode === "on" && role === "primary");
 }
@@ -254,13 +261,15 @@ function archivingFails(
         ? { waiting: `${engine}/archiving.unmeasured` }
         : { waiting: `${engine}/archiving.waiting`, waitingBytes }),
     },
-    // One that failed once is tried again within a minute.
+    // PostgreSQL retries a failed file within a minute, so a recent failure is less severe.
     level: (sinceArchivedMs ?? Infinity) >= archivingDegradedMs ? "degraded" : "watch",
     by: archiving.evidence,
   };
 }
 
-/** Nothing fails, and pg_wal grows all the same: the archive takes less than is written, or nobody said where to. */
+/**
+ * Detects a WAL backlog without archive errors: archiving is slower than WAL generation, or no archive command is set.
+ */
 function archivingBehind(
   engine: PostgresqlEngine,
   { archiving, role }: PostgresqlServer,

@@ -1,5 +1,5 @@
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 
-/** What is said of any PostgreSQL server, whoever promotes it. */
+/** The messages that the PostgreSQL and Patroni engines share. */
 export const postgresqlServerMessages = { en, "zh-CN": zhCN } as const;

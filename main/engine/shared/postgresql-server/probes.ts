@@ -7,27 +7,33 @@ import { quote } from "../../../ssh/quote";
 /** The engines whose members are PostgreSQL servers. */
 export type PostgresqlEngine = "patroni" | "postgresql";
 
-/** Whether a server that is told to take over ends a pause of its replay; before 13 it stays a standby until somebody does. */
+/**
+ * Returns whether promotion resumes paused WAL replay. Before PostgreSQL 13, the server stays a standby until replay is
+ * resumed manually.
+ */
 export function promotionResumes(versionNumber: number): boolean {
   return versionNumber >= 130_000;
 }
 
-/** What became of the WAL files that are to be archived. */
+/** The status of WAL archiving, from pg_stat_archiver. */
 export interface Archiving {
-  /** `off`, `on` (by a primary alone) or `always`. */
+  /** The archive_mode: `off`, `on` (only a primary archives) or `always`. */
   readonly mode: string;
   readonly lastFailedFile: string | null;
-  /** The last try failed, and has been tried again since. */
+  /** True if the most recent archive attempt failed. */
   readonly isFailing: boolean;
-  /** Since the last file that was archived; null where none was since the statistics were reset. */
+  /** The time since a file was last archived. Null if none has been archived since the statistics were reset. */
   readonly sinceArchivedMs: number | null;
-  /** WAL behind the last archived file; null where none was. */
+  /** The amount of WAL written after the last archived file. Null if no file has been archived. */
   readonly waitingBytes: number | null;
-  /** It is told how to archive (archive_command, or archive_library from 15 on). */
+  /** True if archive_command or, since PostgreSQL 15, archive_library is set. */
   readonly hasCommand: boolean;
 }
 
-/** The name of a WAL file is timeline, then the position in two halves; what the last archived one ends at is counted from it. */
+/**
+ * A WAL file name consists of the timeline and the two halves of the position. The query uses the name to compute where
+ * the last archived file ends.
+ */
 const archivingStatement = `SELECT current_setting('archive_mode') AS mode, last_failed_wal,
  coalesce(current_setting('archive_command', true), '') || coalesce(current_setting('archive_library', true), '') <> '' AS has_command,
  coalesce(last_failed_time > last_archived_time, last_failed_time IS NOT NULL) AS failing,
@@ -58,16 +64,22 @@ export interface Slot {
   readonly name: string;
   readonly kind: string;
   readonly isActive: boolean;
-  /** `reserved`, `extended`, `unreserved`, `lost`; null for a slot that was never used. */
+  /** The slot's wal_status: `reserved`, `extended`, `unreserved` or `lost`. Null if the slot was never used. */
   readonly walStatus: string | null;
   readonly retainedBytes: number | null;
-  /** Kept in step with the primary's by the standby itself (17 and newer). */
+  /** True for a failover slot that the standby synchronizes from the primary (PostgreSQL 17 and newer). */
   readonly isSynced: boolean;
-  /** What may still be written until the slot is lost; null where max_slot_wal_keep_size sets no limit, and for a lost slot. */
+  /**
+   * How much more WAL can be written before the slot is invalidated. Null if max_slot_wal_keep_size is unlimited or the
+   * slot is already invalidated.
+   */
   readonly bytesUntilLost: number | null;
 }
 
-/** Columns that not every version has are taken from the row as a whole: before 13 nothing is ever removed from a slot, nor told of it. */
+/**
+ * Version-specific columns are read through to_jsonb, so the query works on every version. Before PostgreSQL 13, slots
+ * are never invalidated and have no wal_status.
+ */
 const slotsStatement = `SELECT slot_name, slot_type, active, pg_wal_lsn_diff(w.lsn, restart_lsn) AS retained_bytes,
  coalesce(to_jsonb(s) ->> 'wal_status', CASE WHEN restart_lsn IS NOT NULL THEN 'reserved' END) AS wal_status,
  to_jsonb(s) ->> 'safe_wal_size' AS safe_wal_size, to_jsonb(s) ->> 'synced' AS synced
@@ -81,7 +93,7 @@ function parseSlots(text: string): readonly Slot[] {
     isActive: row.flag("active"),
     walStatus: row.textOrNull("wal_status"),
     retainedBytes: row.numberOrNull("retained_bytes"),
-    // Recordings and versions before 17 do not tell.
+    // Older recordings and versions before PostgreSQL 17 lack this value.
     isSynced: row.has("synced") && row.textOrNull("synced") === "true",
     bytesUntilLost: row.numberOrNull("safe_wal_size"),
   }));
@@ -89,17 +101,17 @@ function parseSlots(text: string): readonly Slot[] {
 
 export interface PreparedTransaction {
   readonly gid: string;
-  /** With the time, what tells it from another that is prepared under the same name later. */
+  /** Together with `preparedAt`, distinguishes this transaction from a later one with the same name. */
   readonly transactionId: string;
   readonly preparedAt: number;
   readonly owner: string;
   readonly database: string;
   readonly ageMs: number;
-  /** Relations it holds locks on. */
+  /** The number of relation locks that the transaction holds. */
   readonly lockedCount: number;
 }
 
-/** A prepared transaction has no process; its locks stand in pg_locks under its virtual transaction `-1/<xid>`. */
+/** A prepared transaction has no process, so pg_locks lists its locks under the virtual transaction `-1/<xid>`. */
 const preparedStatement = `SELECT gid, transaction, round(extract(epoch FROM prepared) * 1000) AS prepared_at, owner, database,
  round(extract(epoch FROM clock_timestamp() - prepared) * 1000) AS age_ms,
  (SELECT count(*) FROM pg_locks l WHERE l.virtualtransaction = '-1/' || p.transaction AND l.locktype = 'relation') AS locked
@@ -117,20 +129,23 @@ function parsePrepared(text: string): readonly PreparedTransaction[] {
   }));
 }
 
-/** The slots are read anew each minute beside, because a rate between two looks a few seconds apart is one moment's. */
+/** Slots are also sampled once a minute for their growth rate, because a rate over a few seconds is too noisy. */
 const slotsEveryMs = 60_000;
 
-/** No shell builtin tells free space, so this starts a process; it is asked once a minute. */
+/** No shell builtin reports free space, so this script starts df. It runs only once a minute. */
 const walDiskScript = `[ -x "$1" ] || { echo closed; exit; }
 df -Pk "$1/pg_wal/."`;
 const walDiskEveryMs = 60_000;
 
 export interface WalDisk {
-  /** What the server's account may still write there. */
+  /** The free space available to the server's account on the pg_wal file system. */
   readonly availableBytes: number;
 }
 
-/** `closed` where the login may not look into the data directory: whether pg_wal leads to another disk is not known then. */
+/**
+ * Creates the parser for the df output. The script prints `closed` if the data directory is unreadable, because pg_wal
+ * could then be a link to an unknown disk.
+ */
 function parseWalDisk(engine: PostgresqlEngine): (text: string) => WalDisk {
   return (text) => {
     if (text.trim() === "closed") throw new NotThere(sentence(`${engine}/wal-directory-closed`));
@@ -138,7 +153,7 @@ function parseWalDisk(engine: PostgresqlEngine): (text: string) => WalDisk {
   };
 }
 
-/** What any server is asked for what it keeps, whoever promotes it. */
+/** The probes that the PostgreSQL and Patroni engines share. */
 export interface ServerProbes {
   readonly slots: Probe<readonly Slot[]>;
   readonly slotsEachMinute: Probe<readonly Slot[]>;
@@ -147,7 +162,7 @@ export interface ServerProbes {
   readonly archiving: Probe<Archiving>;
 }
 
-/** Makes probes of statements that this login runs. */
+/** Returns a function that creates SQL probes for this login. */
 export function askedBy(
   login: PostgresLogin,
 ): <T>(statement: string, parse: (text: string) => T, everyMs?: number) => Probe<T> {
@@ -171,7 +186,7 @@ export function serverProbes(
     slots: sql(slotsStatement, parseSlots),
     slotsEachMinute: sql(slotsStatement, parseSlots, slotsEveryMs),
     walDisk: {
-      // The account's persistent shell spares a sudo call, and its line in the host's log, every minute.
+      // Using the account's persistent shell avoids a sudo call, and its entry in the host's log, every minute.
       ask:
         fileAccount === ""
           ? { kind: "run", command: { argv } }

@@ -2,15 +2,21 @@ import type { Sentence } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { Slot, WalDisk } from "./probes";
 
-/** A server with what it keeps for those who receive from it. */
+/** A server's replication slots, their growth, and the free space for WAL. */
 export interface SlotKeeper {
   readonly slots: Reading<readonly Slot[]>;
   readonly walDisk: Reading<WalDisk>;
-  /** By how much more WAL each slot keeps per second, over the last minute or two; slots without a reading old enough are not in it. */
+  /**
+   * The growth of each slot's retained WAL in bytes per second, over the last minute or two. Slots without an old
+   * enough reading are omitted.
+   */
   readonly slotGrowth: ReadonlyMap<string, number>;
 }
 
-/** WAL comes in bursts: over less than this a checkpoint or one import would look like a slot that is lost within the hour, and go again. */
+/**
+ * The minimum period for measuring slot growth. WAL comes in bursts, so over a shorter period a checkpoint or an import
+ * would cause a false alarm.
+ */
 const shortestGrowthMs = 30_000;
 
 export function growthOfSlots(
@@ -29,7 +35,10 @@ export function growthOfSlots(
   );
 }
 
-/** How long a slot nobody reads lasts at its growth; null where that or its limit is not known, or it does not grow. */
+/**
+ * Estimates the time until an inactive slot is invalidated. Returns null if the slot is active, is not growing, or has
+ * no known limit.
+ */
 export function msUntilLost(
   { slotGrowth: growth }: SlotKeeper,
   { name, isActive, bytesUntilLost }: Slot,
@@ -40,17 +49,20 @@ export function msUntilLost(
     : (Math.max(0, bytesUntilLost) / bytesPerSecond) * 1000;
 }
 
-/** A reader that is this far behind keeps WAL as surely as one that is gone. */
+/** A consumer that lags by this much is treated like a disconnected one. */
 const readerLeftBehindBytes = 1 << 30;
 
-/** By how much per second a slot grows that nobody reads, or not nearly as fast; null for others. A lost slot keeps nothing. */
+/**
+ * Returns the growth in bytes per second of a slot whose consumer is disconnected or far behind. Returns null for other
+ * slots, including invalidated ones, which retain no WAL.
+ */
 function growthLeftBehind({ slotGrowth: growth }: SlotKeeper, slot: Slot): number | null {
   const bytesPerSecond = growth.get(slot.name) ?? 0;
   const isLeftBehind = !slot.isActive || (slot.retainedBytes ?? 0) >= readerLeftBehindBytes;
   return slot.walStatus === "lost" || !isLeftBehind || bytesPerSecond <= 0 ? null : bytesPerSecond;
 }
 
-/** A slot whose WAL nothing removes before the disk is full, and that grows. */
+/** A forecast for a growing slot whose retained WAL will fill the disk before any limit applies. */
 export interface DiskFiller {
   readonly slot: Slot;
   readonly bytesPerSecond: number;
@@ -58,7 +70,10 @@ export interface DiskFiller {
   readonly untilFullMs: number;
 }
 
-/** Null where the slot is read, is lost already or first, or does not grow, and where its growth or the free space of its disk is not known. */
+/**
+ * Predicts when a slot will fill the disk. Returns null if its consumer is keeping up, it is not growing, it is or will
+ * first be invalidated, or its growth or the free space is unknown.
+ */
 export function diskFillerOf(server: SlotKeeper, slot: Slot): DiskFiller | null {
   const bytesPerSecond = growthLeftBehind(server, slot);
   if (bytesPerSecond === null || server.walDisk.kind !== "value") return null;
@@ -67,7 +82,10 @@ export function diskFillerOf(server: SlotKeeper, slot: Slot): DiskFiller | null 
   return { slot, bytesPerSecond, availableBytes, untilFullMs: (availableBytes / bytesPerSecond) * 1000 };
 }
 
-/** A slot that nothing limits and that grows, where it was not read how much room its disk has; null for every other. */
+/**
+ * Returns the growth of a slot that has no size limit if the free disk space could not be read. Returns null for every
+ * other slot.
+ */
 export function undeterminedFillerOf(
   server: SlotKeeper,
   slot: Slot,

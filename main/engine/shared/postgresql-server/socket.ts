@@ -2,7 +2,10 @@ import type { Sentence } from "../../../../contract/i18n/message";
 import type { DialTarget } from "../../../ssh/access";
 import { quote } from "../../../ssh/quote";
 
-/** A server's Unix socket on the host, opened as `peerAccount`, or as the login if that is empty. */
+/**
+ * Builds the target for a server's Unix socket on the host. The socket is opened as `peerAccount`, or as the SSH
+ * account if that is empty.
+ */
 export function buildSocketTarget(directory: string, port: number, peerAccount: string): DialTarget {
   const path = `${directory}/.s.PGSQL.${port}`;
   if (peerAccount === "") return { kind: "socket", path };
@@ -11,7 +14,10 @@ export function buildSocketTarget(directory: string, port: number, peerAccount: 
   return { kind: "socket", path, relay: { runAs: peerAccount, locate } };
 }
 
-/** The socket of a server in a container. Its process ID changes at each start, so it is found by its data directory on the host. */
+/**
+ * Builds the target for the socket of a server in a container. The server's PID changes at each start, so it is found
+ * by its data directory on the host.
+ */
 export function buildContainerSocketTarget(directory: string, port: number, hostDataDirectory: string): DialTarget {
   const locate = `for p in /proc/[0-9]*; do name=; read -r name <"$p/comm"; case $name in postgres|postmaster) ;; *) continue ;; esac
  [ "$p/cwd" -ef ${quote([hostDataDirectory])} ] && { echo "$p/root"; break; }
@@ -19,7 +25,7 @@ done`;
   return { kind: "socket", path: `${directory}/.s.PGSQL.${port}`, relay: { runAs: "root", locate } };
 }
 
-/** The host works, but the login cannot get a shell as another account. */
+/** Returns true if the host is reachable but the SSH account cannot open a shell as another account. */
 export function isAccountRefused({ code }: Sentence): boolean {
   return /^ssh\/(sudo-|channel-refused)/.test(code);
 }

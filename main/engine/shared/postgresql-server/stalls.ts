@@ -1,15 +1,17 @@
 import type { Row } from "../../../probe/parse/rows";
 import type { Reading } from "../../../probe/probe";
 
-/** Whether a primary's writes reach its disk. Both are null on a standby, and in recordings that predate them. */
+/**
+ * Shows whether a primary's writes are reaching its disk. Both fields are null on a standby and in older recordings.
+ */
 export interface WriteProgress {
-  /** How far the WAL is on disk. */
+  /** The WAL position that has been flushed to disk. */
   readonly flushBytes: number | null;
-  /** Statements older than three seconds that wait to write WAL or to extend a table. */
+  /** The number of statements older than three seconds that are waiting to write WAL or extend a table. */
   readonly diskWaitCount: number | null;
 }
 
-/** Version 17 changed the case of the wait events' names. */
+/** The match is case-insensitive because PostgreSQL 17 changed the capitalization of wait event names. */
 export const writeProgressColumns = `CASE WHEN NOT pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_current_wal_flush_lsn(), '0/0') END AS flush_bytes,
  CASE WHEN NOT pg_is_in_recovery() THEN (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'
   AND wait_event ~* '^(WAL(Write|Sync|Init|Insert|BufMapping)|DataFileExtend)' AND clock_timestamp() - query_start > interval '3 s') END AS disk_waits`;
@@ -19,7 +21,10 @@ export function readWriteProgress(row: Row): WriteProgress {
   return { flushBytes: read("flush_bytes"), diskWaitCount: read("disk_waits") };
 }
 
-/** Sessions that waited for the disk in two polls between which the WAL stood still. A slow disk also makes sessions wait, but advances. */
+/**
+ * Counts the sessions that waited for the disk in two consecutive polls while the WAL flush position did not move. On a
+ * disk that is only slow, the position still advances.
+ */
 export function countStalledWrites(before: Reading<WriteProgress> | undefined, now: Reading<WriteProgress>): number {
   if (before?.kind !== "value" || now.kind !== "value" || before.value.flushBytes !== now.value.flushBytes) return 0;
   return Math.min(before.value.diskWaitCount ?? 0, now.value.diskWaitCount ?? 0);

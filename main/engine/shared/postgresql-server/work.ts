@@ -1,26 +1,26 @@
 import type { Row } from "../../../probe/parse/rows";
 import { readWriteProgress, writeProgressColumns, type WriteProgress } from "./stalls";
 
-/** What wears a server down, or keeps it from taking writes. */
+/** Indicators of problems that degrade a server or prevent it from accepting writes. */
 export interface Work extends WriteProgress {
-  /** How many transactions ago the oldest one was given its number that is not frozen yet; null where it is not told. */
+  /** The age of the oldest unfrozen transaction ID, or null if it is not reported. */
   readonly oldestTransactionAge: number | null;
-  /** The same of numbers that stand for several transactions at one row. */
+  /** The age of the oldest multixact ID, or null if it is not reported. */
   readonly oldestMultixactAge: number | null;
-  /** Pages read whose checksum was wrong; null where the data have none. */
+  /** The number of page checksum failures. Null if data checksums are disabled. */
   readonly checksumFailures: number | null;
-  /** Sessions may write only where they ask for it (default_transaction_read_only). */
+  /** True if default_transaction_read_only is on, so sessions are read-only unless they override it. */
   readonly startsReadOnly: boolean;
 }
 
-/** Columns of any statement. Before 12 nobody counted wrong checksums. */
+/** SQL columns that can be added to any SELECT. Checksum failures are not counted before PostgreSQL 12. */
 export const workColumns = `(SELECT max(age(datfrozenxid)) FROM pg_database) AS transaction_age,
  (SELECT max(mxid_age(datminmxid)) FROM pg_database) AS multixact_age,
  (SELECT sum((to_jsonb(s) ->> 'checksum_failures')::bigint) FROM pg_stat_database s) AS checksum_failures,
  current_setting('default_transaction_read_only') = 'on' AS starts_read_only,
  ${writeProgressColumns}`;
 
-/** Recordings that are older than a column do not tell it. */
+/** Parses the `workColumns` of a row. Older recordings may lack some of the columns. */
 export function workIn(row: Row): Work {
   const number = (column: string): number | null => (row.has(column) ? row.numberOrNull(column) : null);
   return {

@@ -3,23 +3,23 @@ import { NotThere, ParseError } from "../../../probe/probe";
 
 /** What a server would load at its next start, apart from command-line options. */
 export interface ConfigFile {
-  /** The last value of each requested directive. A password is only `set` or empty. */
+  /** The last value of each requested directive. Passwords are replaced by `set`, or are empty if there is none. */
   readonly directives: ReadonlyMap<string, string>;
-  /** Files that contain a `replicaof` directive, the main file or included ones. */
+  /** The files, main or included, that contain a `replicaof` directive. */
   readonly roleFiles: readonly string[];
-  /** Files that the reading account can replace. */
+  /** The files that the OS user running the probe can replace. */
   readonly writableFiles: readonly string[];
   /** Null if the data directory cannot be read. */
   readonly dataFiles: {
-    /** Null without a snapshot. */
+    /** The age of the RDB file, or null if there is none. */
     readonly snapshotAgeSeconds: number | null;
     readonly hasAppendOnlyFile: boolean;
   } | null;
 }
 
 /**
- * Follows `include`, which takes wildcards since Redis 7. Passwords are replaced on the host. Redis 7 keeps its append-only files in a
- * directory with a manifest; older versions have one file.
+ * Scans the configuration file and follows `include`, which accepts wildcards since Redis 7. Passwords are masked on
+ * the host. Redis 7 keeps its append-only files in a directory with a manifest; older versions have one file.
  */
 const script = String.raw`data=$2 names=$3
 scan() {

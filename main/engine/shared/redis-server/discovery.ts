@@ -14,12 +14,12 @@ import { replyOf } from "../../../probe/parse/redis-reply";
 import { compareVersion } from "../versions";
 import { dialAddress, findContainer, hostPath } from "../control/container";
 
-/** A server's process with the address that its title tells. */
+/** A Redis server process and the address shown in its process title. */
 export interface FoundServer {
   readonly process: HostProcess;
   readonly host: string;
   readonly port: number;
-  /** How it is spoken to; left out until that is known. */
+  /** The user and TLS settings for connecting. Absent until they have been detected. */
   readonly speech?: RedisSpeech;
 }
 
@@ -34,12 +34,13 @@ const childTitle = /^(?:redis|valkey)-(?:rdb|aof|module)-/;
 const titleAddress = /\s-?(\S+):(\d+)(?:\s|$)/;
 
 /**
+ * Finds servers by process titles such as:
  * ```
  * /usr/bin/redis-server 0.0.0.0:6379 [cluster]
  * /usr/bin/redis-sentinel *:26379 [sentinel]
  * redis-rdb-bgsave 0.0.0.0:6379 [cluster]
  * ```
- * The last is a child that saves, and no server of its own.
+ * The last one is a background save process and is skipped.
  */
 export function foundServers(processes: readonly HostProcess[], names: readonly string[]): readonly FoundServer[] {
   return processes
@@ -62,7 +63,7 @@ export function reportUnaddressed(node: string, processes: readonly HostProcess[
     .map(({ name, pid }) => sentence("redis-replication/no-address", { node, name, pid: String(pid) }));
 }
 
-/** Which server, and how it is spoken to. */
+/** A server's address and connection options. */
 export type RedisPlace = Pick<FoundServer, "host" | "port" | "speech">;
 
 export function callOf(
@@ -84,8 +85,9 @@ export function callOf(
 }
 
 /**
- * Finds out whether it takes TLS only, and who it lets in: what the person gave, else what the server's own configuration names, where this
- * login may read it. Throws what the last try throws.
+ * Detects whether the server requires TLS and which credentials it accepts. Tries those that the user supplied, then
+ * the certificate named in the server's configuration file if the SSH user can read it. Throws the error of the last
+ * attempt.
  */
 export function spokenTo(
   access: NodeAccess,
@@ -100,7 +102,10 @@ export function spokenTo(
   return login.then(({ speech }) => ({ ...found, ...(speech && { speech }) }));
 }
 
-/** Several engines inspect the same server in one discovery. They share one login, because two refusals stop all further attempts. */
+/**
+ * Several engines inspect the same server during one discovery. They share one login attempt, because two
+ * authentication failures block all further attempts.
+ */
 const logins = new WeakMap<DiscoveryAsk, Map<string, Promise<FoundServer>>>();
 
 async function logIn(
@@ -127,8 +132,9 @@ async function logIn(
 }
 
 /**
- * What a server shows to the others of its cluster it may show to this console as well. It wrote its title over its arguments, so its file is
- * looked for where packages put it and where it works: the one that names its TLS port.
+ * Finds the server's own TLS certificate, which Evenkeel can also use as a client certificate. Redis overwrites its
+ * command line, so the script searches the working directory and the usual package locations for the configuration file
+ * with the matching `tls-port`.
  */
 const certificateScript = `
 port=$1 here=$2
@@ -165,7 +171,7 @@ export interface InspectedServer {
   readonly problems: readonly Sentence[];
 }
 
-/** Reads a server's INFO and the settings to store for it. Throws what the call throws. */
+/** Reads a server's INFO and the settings to store for it. Errors from the server are passed on to the caller. */
 export async function lookAtServer(
   access: NodeAccess,
   ask: DiscoveryAsk,
@@ -198,7 +204,7 @@ export async function lookAtServer(
       ...speech,
       account: process.account,
       control: control === null ? "" : controlText(control),
-      // A container's PID file has a number from another namespace.
+      // A container's PID file is ignored, because the PID belongs to another namespace.
       pidFile: isContained ? "" : absolute(pidFile ?? "", dataDirectory),
       logFile: toHostPath(absolute(logFile ?? "", dataDirectory) || process.outputFile),
       dataDirectory: toHostPath(dataDirectory),
@@ -208,7 +214,9 @@ export async function lookAtServer(
   };
 }
 
-/** Null where it may not be asked: CONFIG can be renamed away or forbidden, and a sentinel keeps another form of it. */
+/**
+ * Returns null if the setting cannot be queried: CONFIG may be renamed or forbidden, and Sentinel does not support it.
+ */
 export async function readSetting(
   ask: DiscoveryAsk,
   found: FoundServer,
@@ -218,7 +226,7 @@ export async function readSetting(
   try {
     return parsePairs(name, await ask.call(callOf(found, ["CONFIG", "GET", name], isSentinel))).get(name) ?? null;
   } catch (error) {
-    // Every reason a server has for not telling; what it needs for is then said to be unknown.
+    // If the server refuses the query, anything that depends on the setting is reported as unknown.
     if (error instanceof NotThere || ask.reasonOf(error).code === "wire/permission-denied") return null;
     throw error;
   }
@@ -229,7 +237,7 @@ async function hidesProcesses(access: NodeAccess): Promise<boolean> {
   return (await access.run({ argv }, { deadlineMs: 10_000, maxBytes: 1 << 10 })).stdout.includes("hidden");
 }
 
-/** The addresses of a host and of its containers. No other host has to be visited for them. */
+/** Lists the addresses of a host and its containers, which discovery must not treat as other hosts. */
 export async function listLocalAddresses(ask: DiscoveryAsk): Promise<readonly string[]> {
   const containers = (await ask.processes()).flatMap(({ service }) => findContainer(service)?.address ?? []);
   return [...ask.addresses, ...containers];
@@ -248,7 +256,10 @@ async function requiresPassword(
   return user === null ? null : !JSON.stringify(user).includes('"nopass"');
 }
 
-/** Null if a server refuses an optional query, or cannot be reached from this host. Recoveries check again and refuse if they must. */
+/**
+ * Returns null if a server refuses an optional query or is unreachable from this host. Recovery actions repeat the
+ * check and are blocked if necessary.
+ */
 export async function askOptionally<T>(query: () => Promise<T>): Promise<T | null> {
   try {
     return await query();

@@ -8,7 +8,7 @@ import { figureOf, known, missing, none, nothing } from "../figure-of";
 import { notableRise } from "../notable-rise";
 import { gained, infoOf, replicationOf, type RedisEngine, type RedisServer } from "./server";
 
-/** A figure of what a server tells of itself; `otherwise` says why one that answers has none. */
+/** Builds a metric from the server's INFO output. `otherwise` is the reason to show if the value is missing. */
 export function told(
   server: RedisServer,
   unit: Unit,
@@ -18,7 +18,7 @@ export function told(
   return figureOf(server.info, unit, (info) => pick(info) ?? otherwise);
 }
 
-/** What a server is: its role where it serves, as it tells it. */
+/** Returns the role that a serving server reports, or its state (stopped, hung) if it is not serving. */
 export function roleOf(engine: RedisEngine, { standing, info, liveness }: RedisServer): Figure {
   switch (standing.kind) {
     case "serving": {
@@ -37,7 +37,7 @@ export function roleOf(engine: RedisEngine, { standing, info, liveness }: RedisS
   }
 }
 
-/** How long ago a replica last heard its master. */
+/** Returns the time since a replica last received data from its master. */
 export function lagTime(engine: RedisEngine, { info }: RedisServer): Figure {
   return figureOf(info, "duration", ({ replication }) => {
     if (replication === null) return sentence("probe/not-told");
@@ -50,19 +50,22 @@ export function lagTime(engine: RedisEngine, { info }: RedisServer): Figure {
   });
 }
 
-/** Behind what its master had written when that was read; `master` is null where that does not tell. */
+/**
+ * Returns how many bytes the replica is behind the last polled offset of its master. `master` is null if it is unknown.
+ */
 export function lagBehind(engine: RedisEngine, { info }: RedisServer, master: RedisServer | null): Figure {
   return figureOf(info, "bytes", ({ replication }) => {
     if (replication === null) return sentence("probe/not-told");
     if (replication.role === "master") return nothing(sentence(`${engine}/is-a-master`));
     const written = master === null ? null : replicationOf(master);
     if (written === null) return sentence(`${engine}/master-does-not-tell`);
-    // The two were read a moment apart; a replica cannot be ahead of its master.
+    // Clamp to 0, because the two offsets are read at slightly different times and a replica cannot be ahead of its
+    // master.
     return Math.max(0, written.offsetBytes - replication.offsetBytes);
   });
 }
 
-/** Per second since the reading before. */
+/** Returns a counter's increase per second since the previous reading. */
 export function rate(server: RedisServer, unit: Unit, counter: (info: RedisInfo) => number): Figure {
   const { id, takenAt } = server.info.evidence;
   const gain = gained(server, counter);
@@ -71,7 +74,7 @@ export function rate(server: RedisServer, unit: Unit, counter: (info: RedisInfo)
   return figureOf(server.info, unit, () => sentence("probe/needs-two-readings"));
 }
 
-/** Cache and concurrency of a data server, as named figures of the members table. */
+/** Builds the memory, cache and client metrics of a data server for the members table. */
 export function workFigures(engine: string, server: RedisServer): readonly NamedFigure[] {
   const undetermined = sentence("probe/not-told");
   const of = (name: string, figure: Figure): NamedFigure => ({ name: `${engine}/figure.${name}`, figure });
@@ -156,7 +159,9 @@ function forkMs({ statistics }: RedisInfo): number | null {
   return statistics.lastForkMicroseconds === null ? null : statistics.lastForkMicroseconds / 1000;
 }
 
-/** Over the time since the reading before; a cache's ratio since its start hides what it is now. */
+/**
+ * Computes the hit ratio since the previous reading, because the ratio since startup would hide the current behavior.
+ */
 function hitRatio(server: RedisServer): Figure {
   const hits = gained(server, (info) => info.statistics.hits);
   const misses = gained(server, (info) => info.statistics.misses);
@@ -166,7 +171,7 @@ function hitRatio(server: RedisServer): Figure {
   return hits + misses === 0 ? none(sentence("probe/nothing-read"), id) : known(hits / (hits + misses), "ratio", id);
 }
 
-/** The latest calls that the servers themselves found slow, without their arguments. */
+/** Builds a table of the latest SLOWLOG entries, without command arguments. */
 export function slowCallTable(engine: RedisEngine, servers: readonly RedisServer[]): FactTable {
   const asked = servers.flatMap((server) =>
     server.slowCalls === null ? [] : [{ server, member: server.member, slowCalls: server.slowCalls }],

@@ -14,14 +14,17 @@ const slowForkMicroseconds = 1_000_000;
 
 type Replica = Extract<RedisInfo["replication"], { readonly role: "replica" }>;
 
-/** For how long a replica's link is down, as facts; one that was never up has no such time. */
+/** Returns message parameters for how long a replica's link has been down. A link that was never up has no duration. */
 export function linkDownFacts(engine: string, { linkDownSeconds }: Replica): Readonly<Record<string, Fact>> {
   return linkDownSeconds === null
     ? { since: `${engine}/link-down.never-up` }
     : { since: `${engine}/link-down.since`, sinceMs: linkDownSeconds * 1000 };
 }
 
-/** When a replica last heard its master, as facts; of a link that is down nothing is told. */
+/**
+ * Returns message parameters for when a replica last received data from its master. Redis does not report this while
+ * the link is down.
+ */
 export function lastHeardFacts(engine: string, replica: Replica): Readonly<Record<string, Fact>> {
   if (!replica.isLinkUp) return { heard: `${engine}/heard.link-down` };
   return replica.lastHeardSeconds === null
@@ -31,7 +34,10 @@ export function lastHeardFacts(engine: string, replica: Replica): Readonly<Recor
 
 type Seen<D = Detection> = Omit<D, "subject" | "evidence">;
 
-/** What can be said of a server or sentinel whatever it belongs to. The codes are the engine's own, and so are their words. */
+/**
+ * Creates the health rules that apply to any Redis server or sentinel. Finding codes and messages use the given
+ * engine's prefix.
+ */
 export function serverRules<S>(
   engine: string,
   serversOf: (snapshot: S) => readonly RedisServer[],
@@ -93,13 +99,18 @@ function hung({ member, standing }: RedisServer): Seen | null {
   return standing.kind === "hung" ? { facts: { member, pid: standing.pid } } : null;
 }
 
-/** After `busy-reply-threshold`, five seconds, it answers everybody BUSY. */
+/**
+ * Once a script has run for `busy-reply-threshold` (five seconds by default), the server replies BUSY to every client.
+ */
 function scriptRuns({ member, standing }: RedisServer): Seen | null {
   const isBusy = standing.kind === "refusing" && String(standing.reason.facts.problem).startsWith("BUSY");
   return isBusy ? { facts: { member } } : null;
 }
 
-/** It refuses new clients, by its own word; those that are connected go on. */
+/**
+ * Detects a server that rejects new connections with a "max number of clients" error. Existing connections keep
+ * working.
+ */
 function connectionsUsedUp({ member, standing, before }: RedisServer): Seen | null {
   if (standing.kind !== "refusing" || standing.reason.code !== "wire/too-many-clients") return null;
   const isMaster = before === null || before.info.replication?.role === "master";
@@ -117,7 +128,7 @@ function loading(server: RedisServer): Seen | null {
   return infoOf(server)?.persistence?.isLoading === true ? { facts: { member: server.member } } : null;
 }
 
-/** Its link counts as down until it has all of the data. */
+/** A replica reports its link as down until the full sync has finished. */
 function replicaCopying(server: RedisServer): Seen | null {
   const replication = replicationOf(server);
   return replication?.role === "replica" && isCopying(replication) ? { facts: { member: server.member } } : null;
@@ -128,8 +139,8 @@ export function isCopying({ isLinkUp, isSyncing }: Replica): boolean {
 }
 
 /**
- * With an error here a master refuses writes (MISCONF), as long as `stop-writes-on-bgsave-error` stands and it is told to save at all. A cache
- * that saves nothing has such an error too, from a fork for a replica.
+ * After a persistence error, a master rejects writes (MISCONF) if `stop-writes-on-bgsave-error` is enabled and save
+ * points are set. A cache without persistence can also report such an error, from a fork for a replica's sync.
  */
 export function persistenceFails(engine: string, server: RedisServer): Seen | null {
   const told = infoOf(server)?.persistence ?? null;
@@ -140,7 +151,7 @@ export function persistenceFails(engine: string, server: RedisServer): Seen | nu
     ...(told.rewriteWorked ? [] : ["AOF rewrite"]),
   ];
   if (failing.length === 0) return null;
-  // A failed rewrite refuses no write, and a replica takes whatever its master sends.
+  // A failed AOF rewrite does not block writes, and a replica always applies what its master sends.
   const saving = server.saving?.kind === "value" ? server.saving.value : { isOff: false, stopsWrites: true };
   const isRefusing =
     replicationOf(server)?.role !== "replica" && (!told.appendWorked || (!told.lastSaveWorked && saving.stopsWrites));
@@ -157,9 +168,9 @@ export function persistenceFails(engine: string, server: RedisServer): Seen | nu
 }
 
 /**
- * With `min-replicas-to-write` a master counts the replicas that it heard within `min-replicas-max-lag`, and refuses every write while they
- * are fewer (NOREPLICAS). It tells the count only where both are set, so that none at all are always too few. Where it hears some, and how
- * many it asks for may not be read with this login, or was read before it was set, that is no sign of refused writes.
+ * A master rejects writes (NOREPLICAS) if fewer than `min-replicas-to-write` replicas have acknowledged within
+ * `min-replicas-max-lag`. INFO reports the count only if both are set, so a count of 0 is always too few. If the
+ * required number is unreadable or was read before it was set, any count above 0 is accepted.
  */
 export function writesRefused(server: RedisServer): Seen | null {
   const replication = replicationOf(server);
@@ -175,12 +186,12 @@ function memoryNearLimit(server: RedisServer): Seen | null {
   const memory = info?.memory ?? null;
   if (info === null || memory === null || memory.mostBytes === 0) return null;
   const ratio = memory.usedBytes / memory.mostBytes;
-  // With eviction a full memory is how a cache lives; the evictions are told apart.
+  // Full memory is normal for a cache that evicts keys. A separate rule reports the evictions.
   const evictsNothing =
     memory.policy === "noeviction" || (memory.policy.startsWith("volatile-") && info.expiringKeyCount === 0);
   if (ratio < memoryWatchRatio || !evictsNothing) return null;
   const facts = { member: server.member, usedBytes: memory.usedBytes, mostBytes: memory.mostBytes, ratio };
-  // A replica takes what its master sends, whatever its own limit.
+  // A replica applies its master's writes regardless of its own memory limit.
   const isRefusing = ratio >= 1 && info.replication?.role === "master";
   return { facts, level: isRefusing ? "critical" : ratio >= memoryDegradedRatio ? "degraded" : "watch" };
 }
@@ -214,7 +225,7 @@ function connectionsRejected(server: RedisServer): Seen | null {
   return count > 0 ? { facts: { member: server.member, count } } : null;
 }
 
-/** Another process than at the look before; again and again while something restarts it. */
+/** Detects a run ID that changed since the previous poll. The finding recurs if the server is in a restart loop. */
 function restarted(server: RedisServer): Seen | null {
   const now = infoOf(server);
   if (now === null || server.before === null || server.before.info.runId === now.runId) return null;

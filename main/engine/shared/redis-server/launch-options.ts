@@ -21,7 +21,7 @@ export const checkedDirectives = Object.keys(defaults);
 interface Evidence {
   readonly configFile: string;
   readonly saved: ReadonlyMap<string, string>;
-  /** Null where CONFIG GET gives no value. */
+  /** The running values. A value is null if CONFIG GET does not return it. */
   readonly running: ReadonlyMap<string, string | null>;
   readonly dataDirectory: string;
   readonly requiresPassword: boolean;
@@ -54,14 +54,18 @@ export function reconstructLaunch(evidence: Evidence): Launch {
 }
 
 function differs(name: string, saved: string | undefined, running: string | null): boolean {
-  // The file writes sizes with units. A stored "--appendonly no" would ignore a log that is enabled later.
+  // Skip a saved maxmemory, because the file writes sizes with units. Skip "appendonly no", because that option would
+  // make the server ignore an AOF that is enabled later.
   if (running === null || (name === "maxmemory" && saved !== undefined) || (name === "appendonly" && running === "no"))
     return false;
   const expected = saved === undefined ? (defaults[name] ?? []) : [saved];
   return !expected.some((value) => value.replace(/\s+/g, " ").toLowerCase() === running.toLowerCase());
 }
 
-/** Redis changes to `dir` while it reads the file, so a relative `dir` depends on where it starts. Null if no directory fits. */
+/**
+ * Redis changes to `dir` while it reads the file, so a relative `dir` depends on the start directory. Returns null if
+ * no candidate resolves to the data directory.
+ */
 function findStartDirectory({ configFile, saved, dataDirectory }: Evidence): string | null {
   const dir = saved.get("dir") ?? ".";
   const depth = dir.split("/").filter((part) => part !== "" && part !== ".").length;

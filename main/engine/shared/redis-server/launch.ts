@@ -18,12 +18,15 @@ export interface RunningServer {
 }
 
 interface FoundControl {
-  /** Null if Evenkeel could not start the server again. */
+  /** Null if Evenkeel would be unable to restart the server. */
   readonly control: ServiceControl | null;
   readonly problems: readonly Sentence[];
 }
 
-/** Redis overwrites its command line, so the start command of a hand-started server is rebuilt from its file and its running settings. */
+/**
+ * Redis overwrites its command line, so the start command of a manually started server is rebuilt from its
+ * configuration file and running settings.
+ */
 export async function findControl(
   access: NodeAccess,
   process: HostProcess,

@@ -12,17 +12,18 @@ import { findDirectControl } from "../service-control";
 const isOnHostScript = `{ inner=; while read -r field _ inner; do [ "$field" = NSpid: ] && break; inner=; done <"$d/status"; [ -z "$inner" ]; }`;
 
 /**
- * Leaves the stat line of the process that serves the port in `found`. Builtins only. The process named by the pid file is looked at first, so that all others are only where something is wrong. A server
- * writes its address into its title (`/usr/bin/redis-server 0.0.0.0:6379 [cluster]`); its saving children keep its name and have a title of
- * their own. A zombie has no title and serves nobody. A process of the pid file or of the unit that serves another port is the member itself,
- * asked at the wrong one.
+ * Builds a script, using only shell builtins, that sets `found` to the stat line of the process serving the port. The
+ * process in the PID file is checked first, so the others are scanned only if something is wrong. A server shows its
+ * address in its title (`/usr/bin/redis-server 0.0.0.0:6379 [cluster]`). Background save processes have the same name
+ * but a different title, and zombies are skipped. If the process of the PID file or service serves another port, the
+ * member is running but its configured port is wrong.
  */
 function searchScript(site: RedisServerSite): string {
   const pidFile = maySharePidFile(site) ? "" : site.settings.pidFile;
   const port = findOwnPort(site);
   const control = controlOfServer(site);
   const owns = ownsProcessScript(control, "$d");
-  // Containers on a bridge network can all use the same port, which a hand-started server on the host may use too.
+  // Containers on a bridge network can all use the same port, and a manually started server on the host may use it too.
   const filter =
     findContainer(control) !== null
       ? (owns ?? ":")
@@ -46,8 +47,8 @@ done 2>/dev/null`;
 }
 
 /**
- * Hand-started servers on one host often share a PID file, by default or through a copied configuration. Its process is then a neighbour
- * on another port. The file still counts if the port is no longer the discovered one.
+ * Manually started servers on one host often share a PID file, by default or through a copied configuration, so the
+ * file may name another server. The file is still used if the configured port differs from the discovered one.
  */
 function maySharePidFile(site: RedisServerSite): boolean {
   const { pidFile, port } = site.settings;
@@ -66,11 +67,12 @@ else echo absent; fi`;
 }
 
 /**
+ * Parses output such as:
  * ```
  * running 57 (redis-server) S 1 57 57 0 -1 4194304 …
  * ```
- * or one of `absent`, `elsewhere` (it runs and serves another port), `unclear` (a process without an address in its title) and `closed` (the
- * login sees only its own processes).
+ * Other results are `absent`, `elsewhere` (the server is running on another port), `unclear` (a process has no address
+ * in its title) and `closed` (the SSH user can see only its own processes).
  */
 export function parseLiveness(text: string): Liveness {
   const line = text.trim();
@@ -80,7 +82,7 @@ export function parseLiveness(text: string): Liveness {
   if (line === "closed") throw new NotThere(sentence("probe/processes-closed"));
   const found = /^running (\d+) \(.*\) (\w) /.exec(line);
   if (found === null) throw new ParseError("whether the server runs", line);
-  // T: stopped by a signal; it holds its port and answers nobody.
+  // State T means stopped by a signal: the process keeps its port open but does not respond.
   return { kind: "running", pid: Number(found[1]), isStopped: found[2] === "T" || found[2] === "t", ageMs: null };
 }
 

@@ -3,7 +3,7 @@ import type { LogPattern, LogSource } from "../../engine";
 import { controlLogSources } from "../control/logs";
 import type { RedisServerSite } from "./settings";
 
-/** Its own file first; a server without one writes to what keeps it. */
+/** Lists the server's log file first. A server without a log file logs to its service manager. */
 export function serverLogSources(site: RedisServerSite): readonly LogSource[] {
   const { logFile, control } = site.settings;
   return [...(logFile === "" ? [] : [{ kind: "file", path: logFile } as const]), ...controlLogSources(control)];
@@ -12,7 +12,7 @@ export function serverLogSources(site: RedisServerSite): readonly LogSource[] {
 const months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 /**
- * The server writes the host's own time, without a zone.
+ * Redis logs the host's local time without a time zone:
  * ```
  * 80:M 23 Nov 2026 21:54:59.675 # Configuration change detected. Reconfiguring myself as a replica of c3d37c…
  * ```
@@ -24,7 +24,7 @@ export function timeOfServerLine(line: string): string | null {
   return at < 0 ? null : `${year}-${String(at + 1).padStart(2, "0")}-${day.padStart(2, "0")}T${time}`;
 }
 
-/** Lines that any server may write, cluster or not. */
+/** Returns the log patterns that apply to any Redis server, in cluster mode or not. */
 export function serverPatterns(engine: string): readonly LogPattern[] {
   const of = (name: string, level: Level, pattern: RegExp): LogPattern => ({
     code: `${engine}/log.${name}`,

@@ -1,5 +1,5 @@
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 
-/** What is said of any Redis server, whichever way it is clustered. */
+/** Messages shared by all Redis engines. */
 export const redisServerMessages = { en, "zh-CN": zhCN } as const;

@@ -27,7 +27,7 @@ export function detectLag(engine: RedisEngine, server: RedisServer, lagBytes: nu
   };
 }
 
-/** A replica acknowledges every second. */
+/** A healthy replica sends an acknowledgement every second. */
 const maxAckAgeSeconds = 2;
 
 /** A link counts as up until `repl-timeout`, a minute by default, so only a recent acknowledgement shows that data flows. */

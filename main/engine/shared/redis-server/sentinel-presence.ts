@@ -4,7 +4,7 @@ import { ParseError } from "../../../probe/probe";
 /** Every sentinel subscribes to this channel on every server that it manages. */
 export const countSentinelsCommand = ["PUBSUB", "NUMSUB", "__sentinel__:hello"] as const;
 
-/** `["__sentinel__:hello",3]` */
+/** Parses a reply such as `["__sentinel__:hello",3]`. */
 export function parseSentinelCount(text: string): number {
   const reply = replyOf("PUBSUB NUMSUB", text);
   const count = isList(reply) ? reply[1] : null;

@@ -15,26 +15,26 @@ import { loginOf, type RedisServerSite } from "./settings";
 /** The engines whose members are Redis servers. */
 export type RedisEngine = "redis-cluster" | "redis-replication" | "redis-sentinel";
 
-/** What a server is now. */
+/** The current state of a server: serving, or the reason why it is not. */
 export type Standing = { readonly kind: "serving"; readonly info: RedisInfo } | NotServing;
 
-/** A data server or a sentinel with what every one of them tells. */
+/** The readings common to all data servers and sentinels. */
 export interface RedisServer extends ReplacedMember {
   readonly site: RedisServerSite;
   readonly reachability: Reachability;
   readonly standing: Standing;
   readonly info: Reading<RedisInfo>;
-  /** Absent on a sentinel. */
+  /** The SLOWLOG entries. Null for a sentinel. */
   readonly slowCalls: Reading<readonly SlowCall[]> | null;
-  /** Replicas that a master must have heard lately, or it refuses every write. Absent on a sentinel. */
+  /** The value of `min-replicas-to-write`: a master with fewer healthy replicas rejects writes. Null for a sentinel. */
   readonly replicasNeeded: Reading<number> | null;
-  /** Absent on a sentinel. */
+  /** The RDB save settings. Null for a sentinel. */
   readonly saving: Reading<Saving> | null;
-  /** The reading before, of the same or an earlier process; null when there is none. */
+  /** The previous INFO reading, which may come from an earlier process. Null if there is none. */
   readonly before: { readonly info: RedisInfo; readonly takenAt: number } | null;
 }
 
-/** What every data server and sentinel is asked. */
+/** The probes that run on every data server and sentinel. */
 export interface ServerProbes {
   readonly info: Probe<RedisInfo>;
   readonly liveness: Probe<Liveness>;
@@ -42,7 +42,7 @@ export interface ServerProbes {
   readonly keeper: Probe<Keeper>;
 }
 
-/** The same deadline for all, so that silence shows as silence. */
+/** All Redis probes use the same timeout, so an unresponsive server fails them consistently. */
 export const answerMs = 4_000;
 const slowCallsEveryMs = 30_000;
 const replicasNeededEveryMs = 30_000;
@@ -73,7 +73,10 @@ export function replicasNeededProbe(site: RedisServerSite): Probe<number> {
   return callProbe(site, ["CONFIG", "GET", "min-*-to-write"], parseReplicasNeeded, replicasNeededEveryMs);
 }
 
-/** `["min-replicas-to-write","0","min-slaves-to-write","0"]`; an older server has the second name alone. */
+/**
+ * Parses a reply such as `["min-replicas-to-write","0","min-slaves-to-write","0"]`. Older servers have only the second
+ * name.
+ */
 function parseReplicasNeeded(text: string): number {
   const told = [...parsePairs("CONFIG GET min-*-to-write", text).values()];
   if (told.length === 0) throw new NotThere(sentence("probe/not-told"));
@@ -81,20 +84,23 @@ function parseReplicasNeeded(text: string): number {
   return Math.max(...told.map(Number));
 }
 
-/** What a server does about its snapshots on disk. */
+/** A server's settings for saving RDB files. */
 export interface Saving {
-  /** It has no points in time to save at: somebody wants nothing kept. */
+  /** No save points are configured, so RDB persistence is deliberately disabled. */
   readonly isOff: boolean;
-  /** While the last save failed it refuses writes. */
+  /** The server rejects writes after a failed save (`stop-writes-on-bgsave-error`). */
   readonly stopsWrites: boolean;
 }
 
-/** One pattern for `save` and `stop-writes-on-bgsave-error`, for older servers take a single one. */
+/**
+ * One glob matches both `save` and `stop-writes-on-bgsave-error`, because CONFIG GET on older servers accepts only one
+ * pattern.
+ */
 export function savingProbe(site: RedisServerSite): Probe<Saving> {
   return callProbe(site, ["CONFIG", "GET", "s[at][vo][ep]*"], parseSaving, replicasNeededEveryMs);
 }
 
-/** `["save","3600 1 300 100","stop-writes-on-bgsave-error","yes"]` */
+/** Parses a reply such as `["save","3600 1 300 100","stop-writes-on-bgsave-error","yes"]`. */
 function parseSaving(text: string): Saving {
   const told = parsePairs("CONFIG GET save", text);
   const save = told.get("save");
@@ -102,7 +108,7 @@ function parseSaving(text: string): Saving {
   return { isOff: save === "", stopsWrites: save !== "" && told.get("stop-writes-on-bgsave-error") !== "no" };
 }
 
-/** What was read of one server in this look and the one before. */
+/** One server's readings from the current and the previous poll. */
 export interface ServerReadings {
   readonly site: RedisServerSite;
   readonly reachability: Reachability;
@@ -110,7 +116,7 @@ export interface ServerReadings {
   readonly previous?: Readings<{ readonly [N in keyof ServerProbes]: ServerProbes[N] }>;
 }
 
-/** `hearers`: members that have heard it since the look before. */
+/** `hearers` lists the members that have been in contact with this server since the previous poll. */
 export function serverOf(
   engine: RedisEngine,
   { site, reachability, readings, previous }: ServerReadings,
@@ -143,12 +149,15 @@ function standingOf(
   return notServing(engine, member, reason, witnesses);
 }
 
-/** When the look before was taken, on this desktop's clock; null for the first. */
+/** Returns the time of the previous poll on this computer's clock, or null during the first poll. */
 export function lookBefore({ previous }: Pick<ServerReadings, "previous">): number | null {
   return previous?.liveness.evidence.takenAt ?? null;
 }
 
-/** Whether a replica has received something from its master since then. It counts in whole seconds: what may be earlier counts for nothing. */
+/**
+ * Returns true if a replica has certainly received data from its master since `sinceMs`. Redis reports whole seconds,
+ * so the age is rounded up.
+ */
 export function hasHeardMasterSince(info: Reading<RedisInfo>, sinceMs: number | null): boolean {
   const replication = info.kind === "value" ? info.value.replication : null;
   if (sinceMs === null || replication?.role !== "replica" || !replication.isLinkUp) return false;
@@ -164,12 +173,12 @@ export function replicationOf(server: RedisServer): RedisReplication | null {
   return infoOf(server)?.replication ?? null;
 }
 
-/** Proven not to serve: looked at by its host, and gone or standing still. */
+/** Returns true if a check on the host confirmed that the server is stopped or hung. */
 export function isGone({ standing }: RedisServer): boolean {
   return standing.kind === "stopped" || standing.kind === "hung";
 }
 
-/** Of which it cannot be told what it does. */
+/** Returns true if the server's state could not be determined. */
 export function isUndetermined({ standing }: RedisServer): boolean {
   return isUnknown(standing);
 }
@@ -182,7 +191,10 @@ export function namesOf(servers: readonly { readonly member: string }[]): string
   return servers.map(({ member }) => member).join(", ");
 }
 
-/** What a counter gained since the reading before; null without one, and after a restart. */
+/**
+ * Returns a counter's increase since the previous reading. Returns null if there is no previous reading or the server
+ * has restarted.
+ */
 export function gained(server: RedisServer, counter: (info: RedisInfo) => number): number | null {
   const now = infoOf(server);
   if (now === null || server.before === null || server.before.info.runId !== now.runId) return null;

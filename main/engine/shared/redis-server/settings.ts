@@ -4,25 +4,25 @@ import { tlsOf, tlsSettings } from "../tls";
 import { controlOf, controlText, type ServiceControl } from "../service-control";
 import { findContainer } from "../control/container";
 
-/** What is known of every server or sentinel, whatever it belongs to; discovery fills it in. */
+/** The settings common to all Redis servers and sentinels, filled in by discovery. */
 export const redisServerSettings = {
-  /** The address it is reached at on its own host. */
+  /** The address used to connect to the server from its own host. */
   host: { kind: "text", default: "127.0.0.1" },
   port: { kind: "number", default: null },
-  /** An ACL user; empty for the default one. */
+  /** The ACL user name. Empty for the default user. */
   user: { kind: "text", default: "" },
   ...tlsSettings,
-  /** The account its process runs as. */
+  /** The OS user that the server process runs as. */
   account: { kind: "text", default: "redis" },
-  /** What starts and stops it, as `systemd:redis-server.service`; empty where that is not known. */
+  /** The service that starts and stops the server, for example `systemd:redis-server.service`. Empty if unknown. */
   control: { kind: "text", default: "" },
   pidFile: { kind: "text", default: "" },
-  /** Empty where it logs to its service's journal. */
+  /** Empty if the server logs to its service's journal. */
   logFile: { kind: "text", default: "" },
   dataDirectory: { kind: "text", default: "" },
-  /** /proc is mounted with `hidepid`, so the process is looked for through sudo. */
+  /** True if /proc is mounted with `hidepid`, in which case the process check runs with sudo. */
   hidesProcesses: { kind: "flag", default: false },
-  /** Where redis-cli is. */
+  /** The directory that contains redis-cli. */
   programDirectory: { kind: "text", default: "/usr/bin" },
 } as const satisfies SettingFields;
 
@@ -32,7 +32,7 @@ export function loginOf({ settings }: RedisServerSite): RedisLogin {
   const { host, port, user } = settings;
   const tls = tlsOf(settings);
   return {
-    // Sentinels are members of another kind, and their passwords are often others.
+    // Sentinels use a separate credential, because their password often differs from that of the data servers.
     ...("kind" in settings && settings.kind === "sentinel" && { service: "Redis Sentinel" }),
     target: { kind: "tcp", host, port },
     user,
@@ -40,7 +40,7 @@ export function loginOf({ settings }: RedisServerSite): RedisLogin {
   };
 }
 
-/** Null where it is not known, and nothing can be started or stopped. */
+/** Returns null if the service is unknown, in which case the server cannot be started or stopped. */
 export function controlOfServer({ settings }: RedisServerSite): ServiceControl | null {
   return controlOf(settings.control);
 }
@@ -51,7 +51,10 @@ export function findOwnPort(site: RedisServerSite): number {
   return findContainer(controlOfServer(site))?.ports.find(({ hostPort }) => hostPort === port)?.port ?? port;
 }
 
-/** Earlier releases stored `/` as the start directory of a hand-started server. With `dir ./` it would start empty there. */
+/**
+ * Earlier releases stored `/` as the start directory of a manually started server. With `dir ./`, the server would
+ * start there without its data.
+ */
 export function repairControl<S extends RedisServerSite>(site: S): S {
   const control = controlOfServer(site);
   const { settings } = site;

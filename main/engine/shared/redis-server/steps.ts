@@ -3,16 +3,22 @@ import type { OfMember } from "../conditions";
 import { processChecks } from "../member-process";
 import { infoOf, replicationOf, type RedisEngine, type RedisServer } from "./server";
 
-/** A server saves before it ends and loads before it serves; both take as long as its data are large. */
+/**
+ * The timeouts are long because a server saves its data on shutdown and loads it on startup, which takes time for a
+ * large dataset.
+ */
 export const serverTimes = { stopMs: 120_000, startMs: 120_000 };
 
-/** Of what a server loads when it starts only an append-only file is told by INFO: without a look that shows one it may start empty. */
+/**
+ * INFO shows only whether an append-only file is in use, so a server is assumed to possibly start empty unless a
+ * reading shows one.
+ */
 export function mayStartEmpty(server: RedisServer): boolean {
   const told = infoOf(server) ?? server.before?.info ?? null;
   return told?.persistence?.usesAppendOnlyFile !== true;
 }
 
-/** The conditions that any data server or sentinel is held to. */
+/** Creates the condition checks that apply to any data server or sentinel. */
 export function serverChecks<S>(engine: RedisEngine, serverIn: (now: S, member: string) => RedisServer | null) {
   return {
     ...processChecks(engine, serverIn),
@@ -25,7 +31,7 @@ export function serverChecks<S>(engine: RedisEngine, serverIn: (now: S, member: 
         });
       return standing.info.persistence?.isLoading === true ? sentence(`${engine}/still-loads`, { member }) : null;
     },
-    /** It takes no writes beside the one in its place. */
+    /** Passes if the old master is stopped or has become a replica. */
     replaced: (now: S, { member }: OfMember): Sentence | null => {
       const server = serverIn(now, member);
       const isReplaced =

@@ -11,8 +11,8 @@ export interface ChainLink {
 const maxHops = 4;
 
 /**
- * Finds the nearest server with a sentinel connected, starting at `server` and following its masters. Sentinel learns of a new replica
- * only after up to ten seconds, and never of a cascading one, yet both belong to its cluster.
+ * Finds the nearest server with a connected sentinel, starting at `server` and following its masters. Sentinel takes up
+ * to ten seconds to learn of a new replica and never learns of a chained one, yet both belong to its deployment.
  */
 export async function findSentinelManaged(ask: DiscoveryAsk, server: ChainLink): Promise<ChainLink | null> {
   let link: ChainLink | null = server;

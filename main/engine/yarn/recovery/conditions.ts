@@ -13,7 +13,10 @@ import {
   type YarnSnapshot,
 } from "../snapshot";
 
-/** What the list of a ResourceManager says of a NodeManager's host, and of others; null where it could not be read. */
+/**
+ * Returns the entries of a ResourceManager's exclude file for this NodeManager's host and for the others; null if the
+ * file could not be read.
+ */
 export function listOf(now: YarnSnapshot, { member, name }: OfListed): ListRead | null {
   return readList(resourceManagerIn(now, member)?.excluded ?? null, [name]);
 }
@@ -22,14 +25,17 @@ function statesOf(now: YarnSnapshot, host: string): readonly string[] {
   return (listedIn(now) ?? []).filter((one) => one.host === host).map(({ state }) => state);
 }
 
-/** What the recoveries of YARN ask of its daemons. */
+/** The preconditions and postconditions that YARN recoveries use. */
 export const {
   holds,
   checks,
   judges: yarnJudges,
 } = conditionsOf<YarnSnapshot>("yarn")({
   ...processChecks("yarn", daemonIn),
-  /** It alone is active, and every other ResourceManager was read: one that is not seen may be active too. */
+  /**
+   * Passes if the member is the only active ResourceManager. All other ResourceManagers must be readable, because an
+   * unreadable one may also be active.
+   */
   active: (now, { member }: OfMember): Sentence | null => {
     const unseen = now.resourceManagers.filter(({ standing }) => isUnknown(standing)).map((one) => one.member);
     if (unseen.length > 0) return sentence("yarn/not-all-seen", { members: unseen.join(", ") });
@@ -38,7 +44,10 @@ export const {
       ? null
       : sentence("yarn/not-the-one-active", { member, active: active.join(", ") });
   },
-  /** Another one takes part in the election, and knows the applications from the store. */
+  /**
+   * Passes if another ResourceManager is in the election and can take over. It recovers the applications from the state
+   * store.
+   */
   succeeded: (now, { member }: OfMember): Sentence | null =>
     heirsIn(now).some((one) => one.member !== member) ? null : sentence("yarn/no-heir", { member }),
   handedOver: (now, { member }: OfMember): Sentence | null => {
@@ -52,14 +61,16 @@ export const {
       ? null
       : sentence("yarn/does-not-run", { member });
   },
-  /** A ResourceManager without a state store can be restarted without losing an application. */
+  /**
+   * Passes if no application is running or pending, so a ResourceManager without a state store can be restarted safely.
+   */
   noApplications: (now, { member }: OfMember): Sentence | null => {
     const answer = resourceManagerIn(now, member)?.answer;
     if (answer?.kind !== "value") return sentence("yarn/not-read", { member });
     const { running, waiting } = answer.value.applications;
     return running + waiting === 0 ? null : sentence("yarn/applications-not-kept", { member });
   },
-  /** No container would end with the NodeManager. */
+  /** Passes if stopping the NodeManager would kill no containers. */
   idle: (now, { member }: OfMember): Sentence | null => {
     const daemon = daemonIn(now, member);
     if (daemon?.kind !== "nodemanager" || daemon.answer.kind !== "value") return sentence("yarn/not-read", { member });
@@ -68,7 +79,10 @@ export const {
       ? null
       : sentence("yarn/runs-containers", { member, containers });
   },
-  /** The active ResourceManager has its heartbeats, whatever else it says of it. */
+  /**
+   * Passes if the active ResourceManager is receiving the NodeManager's heartbeats, even if the node is unhealthy or
+   * decommissioning.
+   */
   heard: (now, { member }: OfMember): Sentence | null => {
     const state = listedAs(now, member)?.state;
     return state === "RUNNING" || state === "UNHEALTHY" || state === "DECOMMISSIONING"
@@ -88,7 +102,7 @@ export const {
     return hasHeir ? null : sentence("yarn/no-heir", { member: active.member });
   },
   ...excludeFileChecks<YarnSnapshot>("yarn", (now, member) => resourceManagerIn(now, member)?.excluded ?? null, listOf),
-  /** It is given no more containers. */
+  /** Passes if the host's NodeManagers are decommissioning or decommissioned, so they receive no new containers. */
   emptying: (now, { name }: { readonly name: string }): Sentence | null => {
     const states = statesOf(now, name);
     return states.length > 0 && states.every((state) => state.startsWith("DECOMMISSION"))

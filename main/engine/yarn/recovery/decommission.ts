@@ -17,14 +17,17 @@ import {
 import { checks, holds, listOf } from "./conditions";
 
 const deadlineMs = 30_000;
-/** What runs may go on for so long; then it is ended and started elsewhere. */
+/** Running containers get this long to finish. After that they are killed and restarted on other nodes. */
 export const graceSeconds = 3_600;
-/** As the protocol numbers them: containers that run may end by themselves. */
+/** The protocol's value for graceful decommissioning, which lets running containers finish. */
 const graceful = 2;
 
 const { start } = processSteps("yarn", holds, { stopMs: 100_000, startMs: 120_000 });
 
-/** Gives a NodeManager no more containers and lets those that run end (decommissioning); then it ends itself. */
+/**
+ * Gracefully decommissions a NodeManager: it receives no new containers, and shuts down once the running ones have
+ * finished.
+ */
 export const emptyNodeManager: RecoveryAction<YarnSnapshot> = {
   action: "yarn/empty-nodemanager",
   risk: "R1",
@@ -38,7 +41,7 @@ export const emptyNodeManager: RecoveryAction<YarnSnapshot> = {
   plan: (snapshot, target) => planned(snapshot, target, "exclude"),
 };
 
-/** Takes a NodeManager back into service that was emptied, or is being emptied. */
+/** Returns a decommissioned or decommissioning NodeManager to service. */
 export const returnNodeManager: RecoveryAction<YarnSnapshot> = {
   action: "yarn/return-nodemanager",
   risk: "R1",
@@ -69,7 +72,8 @@ export function objectionsTo(snapshot: YarnSnapshot): readonly Sentence[] {
   const { resourceManagers } = snapshot;
   const active = activeOf(snapshot);
   if (active === null) return [sentence("yarn/no-one-active")];
-  // One that was not told would have it back in service after the next failover.
+  // An unmonitored ResourceManager would miss the change and put the NodeManager back in service after the next
+  // failover.
   const unwatched = resourceManagersNotFound(snapshot);
   return [
     ...unwatched.map((name) => sentence("yarn/DaemonNotFound", { service: serviceNames.resourcemanager, name })),
@@ -77,7 +81,8 @@ export function objectionsTo(snapshot: YarnSnapshot): readonly Sentence[] {
     ...resourceManagers
       .filter(({ site }) => site.settings.excludeFile === "")
       .map(({ member }) => sentence("yarn/no-exclude-file", { member })),
-    // YARN tells by the name alone what it reads; a plain line in an XML file would keep the next ResourceManager from taking over.
+    // YARN chooses the file format by its extension. A plain-text line in an XML file would prevent the next
+    // ResourceManager from becoming active.
     ...resourceManagers
       .filter(({ site }) => /\.xml$/i.test(site.settings.excludeFile))
       .map(({ member, site }) => sentence("yarn/exclude-file-xml", { member, file: site.settings.excludeFile })),
@@ -89,7 +94,7 @@ function whyNotEmptied(snapshot: YarnSnapshot, target: ListedNodeManager): reado
   return isOneLeft ? [] : [sentence("yarn/nowhere-else")];
 }
 
-/** One that was emptied has ended itself, and is started again. */
+/** A decommissioned NodeManager has shut down, so Evenkeel must be able to start it. */
 function whyNotStarted(snapshot: YarnSnapshot, target: ListedNodeManager): readonly Sentence[] {
   if (target.state === "DECOMMISSIONING") return [];
   const found = nodeManagerOf(snapshot, target);
@@ -103,7 +108,7 @@ function planned(snapshot: YarnSnapshot, target: string, edit: "exclude" | "incl
   const found = listed(snapshot).find((one) => targetOf(snapshot, one) === target);
   if (found === undefined || active === null) return nothingToDo;
   const files = [...new Set(resourceManagers.map(({ site }) => site.settings.excludeFile))].join(", ");
-  // YARN's lists name hosts, without a port.
+  // YARN's exclude files list host names without a port.
   const name = found.host;
   const edits = resourceManagers.map((master) => {
     const { member } = master;
@@ -115,7 +120,8 @@ function planned(snapshot: YarnSnapshot, target: string, edit: "exclude" | "incl
   const isEnded = edit === "include" && nodeManager?.standing.kind === "stopped";
   const goal = edit === "exclude" ? holds.emptying({ name }) : holds.inService({ name });
   return {
-    // All have the same list before the active one reads it; the others read theirs when they take over.
+    // All exclude files are edited before the active ResourceManager reloads its own. A standby reloads its file when
+    // it takes over.
     steps: [
       ...edits,
       refreshStep(active, name, edit, isEnded ? [] : [goal]),

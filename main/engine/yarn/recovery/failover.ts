@@ -8,8 +8,9 @@ import { keepsApplications } from "./restart";
 const { stop, start } = processSteps("yarn", holds, { stopMs: 120_000, startMs: 120_000 });
 
 /**
- * Restarts the active ResourceManager, so that another one takes over. With automatic failover that is the one safe way: `yarn rmadmin
- * -transitionToStandby` is refused, and forced it leaves nobody active, because the lock in ZooKeeper stays with the old one.
+ * Restarts the active ResourceManager so that a standby takes over. With automatic failover this is the only safe
+ * method: `yarn rmadmin -transitionToStandby` is refused, and forcing it leaves no active ResourceManager, because the
+ * old one keeps the ZooKeeper lock.
  */
 export const failover: RecoveryAction<YarnSnapshot> = {
   action: "yarn/failover",

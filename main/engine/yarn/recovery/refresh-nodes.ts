@@ -7,7 +7,10 @@ import { activeAmong, activeOf, listedIn, type YarnSnapshot } from "../snapshot"
 import { checks, holds } from "./conditions";
 import { graceSeconds, objectionsTo, refresh, workersOf } from "./decommission";
 
-/** Has the active ResourceManager read the lists of NodeManagers that somebody else has changed; the others read theirs when they take over. */
+/**
+ * Makes the active ResourceManager reload include and exclude files that were edited outside Evenkeel. A standby
+ * reloads its files when it takes over.
+ */
 export const refreshNodes: RecoveryAction<YarnSnapshot> = {
   action: "yarn/refresh-nodes",
   risk: "R2",
@@ -44,7 +47,7 @@ function planned(snapshot: YarnSnapshot): PlannedSteps {
     postconditions,
     undo: { kind: "none", reason: sentence("yarn/no-undo.lists") },
   };
-  // The include file may shut out more than was foreseen.
+  // The goal verifies that these nodes stay in service, because the include file may reject nodes unexpectedly.
   const staying = listed.filter(({ host, state }) => state === "RUNNING" && !leaving.includes(host));
   const isOneLeft = returning.length + staying.length > 0;
   return {

@@ -4,10 +4,10 @@ import { controlObjections, hungPid, isUnknown, layout, nothingToDo, processStep
 import { activeOf, daemonIn, heirsIn, type AnyDaemon, type YarnSnapshot } from "../snapshot";
 import { checks, holds } from "./conditions";
 
-/** One that takes over reads all applications first. */
+/** A ResourceManager that becomes active must first recover all applications. */
 const daemonSteps = processSteps("yarn", holds, { stopMs: 100_000, startMs: 120_000 });
 
-/** Stops one daemon and starts it again, or starts one that is stopped, or ends one that hangs and starts it. */
+/** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<YarnSnapshot> = {
   action: "yarn/restart-daemon",
   risk: "R2",
@@ -44,7 +44,7 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
   },
 };
 
-/** What must be so right before a running daemon is stopped. */
+/** Lists the conditions that must be true immediately before a running daemon is stopped. */
 function safeTo(daemon: AnyDaemon, active: string | null): readonly Condition[] {
   const { kind, member } = daemon;
   if (kind === "nodemanager") return [holds.idle(member)];
@@ -74,11 +74,12 @@ function whyNotStopped(snapshot: YarnSnapshot, daemon: AnyDaemon): Sentence | nu
   if (active === null) return sentence("yarn/no-one-active");
   if (active !== daemon) return checks.active(snapshot, active);
   if (heirsIn(snapshot).length > 0) return sentence("yarn/is-active", { member });
-  // The only one there is finds its applications again, if they are kept.
+  // With no standby to take over, the ResourceManager recovers its applications after the restart only if it has a
+  // state store.
   return keepsApplications(active) ? null : checks.noApplications(snapshot, { member });
 }
 
-/** Without a store every application that runs would be ended. */
+/** Without a state store, restarting the active ResourceManager kills every running application. */
 export function keepsApplications({ info }: NonNullable<ReturnType<typeof activeOf>>): boolean {
   return info.kind === "value" && info.value.keepsApplications;
 }

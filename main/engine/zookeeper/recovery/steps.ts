@@ -8,7 +8,10 @@ import { holds } from "./judges";
 
 export const serverSteps = processSteps("zookeeper", holds);
 
-/** Where a server's data wait for somebody to delete them; named for the epoch they end in. */
+/**
+ * Returns the name of the directory that preserves a server's old data until an operator deletes it. The name includes
+ * the last epoch.
+ */
 export function keptDirectory(server: Server): string {
   const epoch = server.disk.kind === "value" ? (server.disk.value.currentEpoch ?? 0) : 0;
   const pid =
@@ -16,7 +19,7 @@ export function keptDirectory(server: Server): string {
   return `version-2.kept-epoch-${epoch}-${pid}`;
 }
 
-/** Nothing is deleted: the directory gets another name beside the old one. */
+/** Renames the `version-2` directories in place. No data is deleted. */
 export function keepDataAside(server: Server): Step {
   const { member, node, site } = server;
   const { dataDirectory, dataLogDirectory, account } = site.settings;

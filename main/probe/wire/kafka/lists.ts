@@ -3,17 +3,20 @@ import type { Fields, KafkaRequest } from "./codec";
 import type { KafkaSession } from "./session";
 
 const topicResource = 2;
-/** Instead of a time: behind the last message. */
+/** The special ListOffsets timestamp that requests the log end offset. */
 const atTheEnd = -1;
 
-/** Kafka's word for a transaction whose end is not written everywhere yet. */
+/** The Kafka states of a transaction that has not yet been fully committed or aborted. */
 const unfinished = ["Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"];
 const [uncommitted, committed] = [0, 1];
 
 const names = { topics: { name: {} } };
 const leaders = { topics: { name: {}, partitions: { partitionIndex: {}, leaderId: {} } } };
 
-/** Kafka tells some things only of what is named to it: names all there is, and asks. The answer's fields are those of the request. */
+/**
+ * Lists all items of a kind, then sends `request` for them, because some Kafka requests report only on items that are
+ * named explicitly. Returns the response to `request`.
+ */
 export async function askOfEvery(
   session: KafkaSession,
   request: KafkaRequest,
@@ -54,20 +57,23 @@ const listOf = (fields: Fields, name: string): readonly Fields[] => (fields[name
 
 async function askOfGroups(ask: AskOne, request: KafkaRequest, kind: "all" | "classic" | "consumer"): Promise<Fields> {
   const groups = listOf(await ask("ListGroups", {}), "groups")
-    // Servers that know one kind only do not tell it.
+    // Brokers that support only classic groups do not report a group type.
     .filter(
       ({ groupType }) => kind === "all" || ((groupType as string | undefined) ?? "classic").toLowerCase() === kind,
     )
     .map(({ groupId }) => groupId);
-  // A server without groups of the newer kind may not know the request.
+  // Skip the request if there are no groups, because a broker without groups of the newer type may not support it.
   if (groups.length === 0) return { groups: [] };
   if (request === "OffsetFetch") return fetchOffsets(ask, groups);
   return ask(request, request === "DescribeGroups" ? { groups } : { groupIds: groups });
 }
 
-/** Before version 8 (Kafka 3.0) a request names one group and the list is dropped, so each group is then fetched separately. */
+/**
+ * Fetches the committed offsets of the groups. Before version 8 (Kafka 3.0), OffsetFetch takes a single group and the
+ * list is dropped, so each group is then fetched separately.
+ */
 async function fetchOffsets(ask: AskOne, groups: readonly unknown[]): Promise<Fields> {
-  // From version 10 on, topics are reported by IDs that nothing else here knows.
+  // Use at most version 9, because later versions identify topics by ID and the rest of Evenkeel uses names.
   const all = await ask("OffsetFetch", { groups: groups.map((groupId) => ({ groupId, topics: null })) }, 9);
   if ("groups" in all) return all;
   const fetchOne = async (groupId: unknown): Promise<Fields> => ({
@@ -78,9 +84,9 @@ async function fetchOffsets(ask: AskOne, groups: readonly unknown[]): Promise<Fi
 }
 
 const nobody = -1;
-/** In the place of a broker's number: a replica that does not lead answers too, with the end of its own log. */
+/** The special replica ID that makes a follower respond too, with its own log end offset. */
 const anyReplica = -2;
-/** Of 2,000 partitions each. */
+/** The maximum number of pages to fetch, at 2,000 partitions per page. */
 const mostPages = 100;
 
 async function askOfOffline(ask: AskOne, request: KafkaRequest, topics: readonly Fields[]): Promise<Fields> {
@@ -100,7 +106,7 @@ async function askOfOffline(ask: AskOne, request: KafkaRequest, topics: readonly
   return { topics: told };
 }
 
-/** What `ListOffsets` wants to be told to answer with the ends of all partitions that this broker leads. */
+/** Builds a `ListOffsets` request for the end offsets of all partitions led by `leader`. */
 function endsOf(topics: readonly Fields[], leader: number, isolationLevel: number): Fields {
   const led = topics.map((topic) => ({
     name: topic["name"],
@@ -112,8 +118,9 @@ function endsOf(topics: readonly Fields[], leader: number, isolationLevel: numbe
 }
 
 /**
- * As `DescribeProducers` wants them named, the partitions that may not be read to their end. The end was asked first, so one that is merely written
- * to is not among them; nor is one with an error, whose offset is -1.
+ * Returns the partitions whose last stable offset is behind the end offset, in the format that `DescribeProducers`
+ * expects. The end offsets were fetched first, so ordinary writes do not cause a match. Partitions with an error
+ * (offset -1) are excluded.
  */
 function heldBackIn(ends: Fields, readable: Fields): readonly Fields[] {
   const offsets = new Map(

@@ -4,7 +4,7 @@ import type { Service } from "../contain";
 import type { KafkaSession } from "./session";
 import { scram, type ScramHash } from "./scram";
 
-/** The strongest first. */
+/** The supported SASL mechanisms, strongest first. */
 const mechanisms: readonly { readonly name: string; readonly hash: ScramHash | null }[] = [
   { name: "SCRAM-SHA-512", hash: "sha512" },
   { name: "SCRAM-SHA-256", hash: "sha256" },
@@ -14,16 +14,16 @@ const unsupportedMechanism = 33;
 
 export interface LoggedIn {
   readonly session: KafkaSession;
-  /** How long the server lets it be used; 0 where it sets no end. */
+  /** How long the server allows the session to be used, or 0 if there is no limit. */
   readonly lifetimeMs: number;
-  /** Whether the password itself was sent. */
+  /** True if the password itself was sent (SASL PLAIN). */
   readonly wasTold: boolean;
 }
 
 /**
- * Opens a session and logs in by the strongest mechanism that both sides have and that knows the user. A server ends the connection when a login
- * fails, and when it is asked for a mechanism that it does not have: each try has one of its own. The password itself is sent only where the
- * server has no other way, and `mayTell`.
+ * Opens a session and authenticates with the strongest mechanism that both sides support and that accepts the user.
+ * Each attempt uses a new connection, because the broker disconnects after a failed login or an unsupported mechanism.
+ * PLAIN is used only if the broker offers nothing else and `mayTell` is true.
  */
 export async function openLoggedIn(
   open: () => Promise<KafkaSession>,
@@ -54,7 +54,7 @@ export async function openLoggedIn(
   );
 }
 
-/** Yields how long the login lasts, 0 for ever. */
+/** Runs the SASL exchange. Returns the session lifetime in milliseconds, or 0 if it is unlimited. */
 async function prove(
   session: KafkaSession,
   hash: ScramHash | null,

@@ -3,20 +3,23 @@ import { promisify } from "node:util";
 
 export type ScramHash = "sha256" | "sha512";
 
-/** The client's side of one login by SCRAM, as RFC 5802 has it, without channel binding. */
+/** The client side of one SCRAM login (RFC 5802), without channel binding. */
 export interface Scram {
   readonly first: string;
-  /** From the server's first message to the client's last. Throws on one that is no such message. */
+  /** Computes the client-final message from the server-first message. Throws if the server's message is invalid. */
   reply(serverFirst: string): Promise<string>;
-  /** Whether the server knows the password too. */
+  /** Returns true if the server-final message proves that the server also knows the password. */
   isProven(serverLast: string): boolean;
 }
 
-/** Fewer would give the password away to whoever listens; more are only there to keep this side busy. */
+/**
+ * The accepted range of iteration counts. Fewer would let an eavesdropper crack the password, and more would only waste
+ * the client's CPU.
+ */
 const fewestRounds = 4_096;
 const mostRounds = 1_000_000;
 
-/** `nonce` is random text without commas, new for each login. */
+/** Starts a SCRAM login. `nonce` must be a new random string without commas. */
 export function scram(hash: ScramHash, user: string, password: string, nonce: string): Scram {
   const bare = `n=${user.replaceAll("=", "=3D").replaceAll(",", "=2C")},r=${nonce}`;
   const keyed = (key: Buffer, text: string): Buffer => createHmac(hash, key).update(text).digest();
@@ -30,7 +33,7 @@ export function scram(hash: ScramHash, user: string, password: string, nonce: st
         throw new Error(`an answer to another login: ${serverFirst}`);
       if (!(count >= fewestRounds && count <= mostRounds)) throw new Error(`${rounds} rounds of hashing`);
       const bytes = createHash(hash).digest().length;
-      // The RFC would have the password normalised; Kafka takes its bytes as they are.
+      // The RFC requires the password to be normalized, but Kafka uses its bytes unchanged.
       const salted = await promisify(pbkdf2)(password, Buffer.from(salt, "base64"), count, bytes, hash);
       const clientKey = keyed(salted, "Client Key");
       const last = `c=biws,r=${joint}`;

@@ -11,30 +11,33 @@ import {
   type Wanted,
 } from "./codec";
 
-/** A connection to one broker or controller. It sends nothing twice and nothing by itself. */
+/** A connection to one broker or controller. It never retries and sends no background requests. */
 export interface KafkaSession {
-  /** Sends once, in the newest version that both sides speak but `newest` at most, and settles with the answer's fields. */
+  /**
+   * Sends a request once and resolves with the response fields. Uses the newest version that both sides support, up to
+   * `newest`.
+   */
   ask(
     request: KafkaRequest,
     body?: Fields,
     limits?: { readonly maxBytes?: number; readonly newest?: number; readonly wanted?: Wanted },
   ): Promise<Fields>;
-  /** The same, with what is wanted of the answer as JSON text. */
+  /** Like `ask`, but resolves with the selected response fields as JSON text. */
   tell(request: KafkaRequest, body: Fields, wanted: Wanted, maxBytes: number): Promise<string>;
   readonly isUsable: () => boolean;
-  /** Gives it up; who still waits is told that the server is silent, which is why it is given up. */
+  /** Closes the session after a timeout, and rejects all pending requests with a `silent` error. */
   silence(deadlineMs: number): void;
   drop(): void;
 }
 
 interface Pending {
   readonly maxBytes: number;
-  /** Throws on what is no such answer, and gives what hands it on. */
+  /** Decodes a response frame and returns a function that delivers the result. Throws if the frame is malformed. */
   readonly read: (frame: Buffer) => () => void;
   readonly lost: (error: WireError) => void;
 }
 
-/** Of what is said before anything is asked for. */
+/** The size limit for the ApiVersions response and for unsolicited data. */
 const mostGreetingBytes = 64 << 10;
 const mostAnswerBytes = 16 << 20;
 
@@ -43,7 +46,10 @@ interface Spoken {
   readonly max: number;
 }
 
-/** Greets the server at the other end of the stream, and so learns which requests it knows; `gone` is told once when the session has ended. */
+/**
+ * Opens a session on the stream and asks the server which API versions it supports. `gone` is called once when the
+ * session ends.
+ */
 export async function openSession(
   stream: Duplex,
   about: Service,
@@ -51,7 +57,7 @@ export async function openSession(
 ): Promise<KafkaSession> {
   const spoken = new Map<number, Spoken>();
   const { send, ...session } = speak(stream, about, gone);
-  // Version 0 is answered by every server there is, also before a login.
+  // Every server answers ApiVersions version 0, even before authentication.
   const greeting = await send("ApiVersions", 0, {}, mostGreetingBytes, (frame) =>
     decodeResponse("ApiVersions", 0, frame),
   );
@@ -89,7 +95,7 @@ interface Speaker extends Omit<KafkaSession, "ask" | "tell"> {
 }
 
 function speak(stream: Duplex, about: Service, gone: () => void): Speaker {
-  // A server answers the requests of a connection in their order; the numbers are compared all the same.
+  // The server responds in request order, but correlation IDs are still verified.
   const waiting: Pending[] = [];
   let answered = 0;
   let usable = true;
@@ -104,7 +110,7 @@ function speak(stream: Duplex, about: Service, gone: () => void): Speaker {
     for (const pending of others) pending.lost(isOfOne ? new WireError("interrupted", { ...about }) : error);
   };
   const contained = contain(stream, about);
-  // The length in front is not part of an answer.
+  // Allow four extra bytes for the length prefix.
   const awaitNext = (): void => contained.await((waiting[0]?.maxBytes ?? mostGreetingBytes) + 4);
   const take = frames((frame) => {
     const pending = waiting[0];
@@ -139,11 +145,11 @@ function speak(stream: Duplex, about: Service, gone: () => void): Speaker {
   };
 }
 
-/** Cuts a stream into frames: four bytes with the length, then as many bytes. */
+/** Splits a stream into frames, each consisting of a four-byte length followed by that many bytes. */
 function frames(take: (frame: Buffer) => void): (chunk: Buffer) => void {
   let chunks: Buffer[] = [];
   let bytes = 0;
-  /** Of the frame that is arriving, its length included; 4 until that is known. */
+  /** The size of the current frame including its length prefix, or 4 until the prefix has been read. */
   let wanted = 4;
   return (chunk) => {
     chunks.push(chunk);

@@ -21,8 +21,8 @@ export interface KafkaWire {
 }
 
 /**
- * A broker hands these on to the leading controller. Without one it never answers them, nor what is asked after them on the same connection:
- * they have one of their own.
+ * Requests that a broker forwards to the active controller. If there is no controller, they block all later requests on
+ * the same connection, so they use a separate connection.
  */
 const handedOn: readonly KafkaRequest[] = [
   "DescribeQuorum",
@@ -32,7 +32,10 @@ const handedOn: readonly KafkaRequest[] = [
   "ElectLeaders",
 ];
 
-/** Two kept connections a server at most. What changes something is sent once. */
+/**
+ * Creates a Kafka client with at most two persistent connections per server. Requests that change state are sent only
+ * once.
+ */
 export function createKafkaWire(passwords: PasswordSource): KafkaWire {
   const sessions = new Map<string, Promise<KafkaSession>>();
   const parts: LoginParts = { passwords, scrammed: new Set() };
@@ -79,7 +82,10 @@ export function createKafkaWire(passwords: PasswordSource): KafkaWire {
   };
 }
 
-/** Brokers before 2.8 lack `DescribeCluster`. `Metadata` for no topic has the same fields. */
+/**
+ * Sends a request, and falls back from `DescribeCluster`, which brokers before 2.8 lack, to `Metadata` with no topics,
+ * which returns the same fields.
+ */
 export async function askWithFallback(
   session: KafkaSession,
   request: KafkaRequest,
@@ -97,11 +103,16 @@ export async function askWithFallback(
 
 interface LoginParts {
   readonly passwords: PasswordSource;
-  /** Where a login was proven without telling the password: whoever listens there later and asks for it is another. */
+  /**
+   * The endpoints that have accepted a SCRAM login. They are never sent the plain password, because a later request for
+   * it may come from an impostor.
+   */
   readonly scrammed: Set<string>;
 }
 
-/** Of the time that a login lasts so much is used; then another takes its place, and what is still asked over it has so long to end. */
+/**
+ * A session is replaced after this fraction of its lifetime. Its pending requests then have `lastAnswersMs` to finish.
+ */
 const usedLifetime = 0.8;
 const lastAnswersMs = 60_000;
 
@@ -114,7 +125,8 @@ async function open(
 ): Promise<KafkaSession> {
   const about = { service: "Kafka", node: access.node };
   const { target, user = "" } = login;
-  // A connection that ends while logins are tried is not yet the one that others wait for; one that comes too late is nobody's.
+  // Tracks the login stage. A connection that closes between login attempts must not evict the shared session, and one
+  // that opens after the timeout is dropped.
   let stage: "opening" | "open" | "given up" = "opening";
   let current: KafkaSession | null = null;
   const greet = async (): Promise<KafkaSession> => {

@@ -6,7 +6,10 @@ import { request } from "../../../api";
 import { useWords } from "../../../i18n/words";
 import { ask } from "../../../state/store";
 
-/** Which certificate each service is known by and shows now; what differs is accepted here, by the cluster's typed name. */
+/**
+ * Lists each service's trusted and presented certificates. The user can accept changed certificates by typing the
+ * cluster's name.
+ */
 export function CertificateList({
   clusterId,
   name,

@@ -15,7 +15,7 @@ interface Props {
 
 const parts = ["members", "certificates", "cluster"] as const;
 
-/** What a person may correct of a kept cluster, behind one button. */
+/** A button that opens the settings dialog of a saved cluster. */
 export function ClusterSettings({ clusterId, engine, name }: Props): ReactElement {
   const { word } = useWords();
   const [isOpen, setOpen] = useState(false);

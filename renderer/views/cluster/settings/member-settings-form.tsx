@@ -22,7 +22,10 @@ interface Props {
   readonly engine: string;
 }
 
-/** The settings of one member as they were found and as a person changed them; saved for it alone or for all. */
+/**
+ * A form showing a member's discovered settings and the user's overrides. Changes can be saved for one member or all
+ * members.
+ */
 export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
   const { word } = useWords();
   const [members, setMembers] = useState<readonly MemberSettings[]>([]);
@@ -85,7 +88,10 @@ export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
   );
 }
 
-/** What is as it was is no change: saved for all it would be set where it may be another. */
+/**
+ * Records an edit, or drops it if it equals the saved value, so that saving for all members does not overwrite their
+ * own values.
+ */
 function withChange(now: SettingsChange, { name, value }: MemberSetting, given: SettingValue | null): SettingsChange {
   const { [name]: _, ...others } = now;
   return given === value ? others : { ...others, [name]: given };
@@ -94,7 +100,7 @@ function withChange(now: SettingsChange, { name, value }: MemberSetting, given: 
 interface SettingProps {
   readonly label: string;
   readonly setting: MemberSetting;
-  /** Not saved yet; null: back to what was found. */
+  /** The unsaved value. Null resets the setting to its discovered value. */
   readonly given: SettingValue | null | undefined;
   readonly give: (value: SettingValue | null) => void;
 }

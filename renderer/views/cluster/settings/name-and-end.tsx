@@ -10,13 +10,13 @@ interface Props {
   readonly close: () => void;
 }
 
-/** Another name for a cluster, and its end in this console, which takes its typed name. */
+/** A form for renaming a cluster or removing it from Evenkeel. Removal requires typing the cluster's name. */
 export function NameAndEnd({ clusterId, name, close }: Props): ReactElement {
   const { word } = useWords();
   const [next, setNext] = useState(name);
   const [typed, setTyped] = useState("");
   const rename = async (): Promise<void> => {
-    // Nothing comes back where it is done, and null where it was refused.
+    // The result is undefined on success and null on failure.
     if ((await ask(request("cluster:rename", { clusterId, name: next.trim() }))) !== null) close();
   };
   const remove = async (): Promise<void> => {
